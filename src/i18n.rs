@@ -40,6 +40,7 @@ impl Locale {
 
     /// The wording of release 0.1.0. It is never displayed: scenarios and lessons that match on it keep their verdicts.
     pub(crate) const LEGACY: Self = Self("en-legacy");
+    pub(crate) const LAST_RELEASE: Self = Self::of_release("en-71a8730");
 
     /// A catalogue `en-RELEASE`, with the messages that were reworded since that release.
     pub(crate) const fn of_release(code: &'static str) -> Self {
@@ -66,6 +67,16 @@ impl Locale {
     /// The name of the language, in the language itself.
     pub fn name(self) -> String {
         t!(language_name).render(self)
+    }
+
+    /// The catalogue that supplies the messages which this one lacks. What was reworded after the last release had its
+    /// earlier wording in the releases before it too.
+    fn fallback(self) -> Option<Self> {
+        if self == Self::ENGLISH {
+            return None;
+        }
+        let is_older = self.0.starts_with("en-") && self != Self::LAST_RELEASE;
+        Some(if is_older { Self::LAST_RELEASE } else { Self::ENGLISH })
     }
 
     /// Parses the catalogue on first use.
@@ -211,7 +222,8 @@ impl Text {
                         other => arguments.set(*name, other.render(locale)),
                     }
                 }
-                let text = locale.format(id, &arguments).or_else(|| Locale::ENGLISH.format(id, &arguments));
+                let mut locales = std::iter::successors(Some(locale), |locale| locale.fallback());
+                let text = locales.find_map(|locale| locale.format(id, &arguments));
                 text.unwrap_or_else(|| (*id).to_owned())
             }
         }

@@ -293,6 +293,13 @@ impl Net {
         all.clone().flat_map(|a| all.clone().map(move |b| (a, b))).filter(|(a, b)| self.is_cut(*a, *b)).collect()
     }
 
+    /// A copy with the same cuts, in which every link is ideal and every interface is plugged in.
+    pub(crate) fn with_cuts_only(&self) -> Net {
+        let mut net = Net { links: Links::new(LinkSpec::default()), ..self.clone() };
+        (0..self.len() as u16).for_each(|host| net.plug_in(HostId(host)));
+        net
+    }
+
     /// The closed ports, in order.
     pub fn blocked(&self) -> impl Iterator<Item = (HostId, u16)> {
         self.faults.blocked()

@@ -34,6 +34,7 @@ mod prompt;
 mod read_only;
 mod reboot;
 mod recording;
+mod repairs;
 mod replay;
 mod requests;
 pub(crate) mod rerun;

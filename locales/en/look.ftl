@@ -94,5 +94,16 @@ load_summary = { $total ->
 load_latency = Latency:   p50 { $p50 }   p90 { $p90 }   p99 { $p99 }   max { $max }
 load_removed_task = removed task
 load_backends = Backends:  { $backends }
+load_many_backends = { $count } containers on { $hosts } { $hosts ->
+        [one] host
+       *[other] hosts
+    }; requests for each: { $requests }
 load_failures = Failures:  from { $first } to { $last }: { $kinds }
+load_many_changes = The targets changed { $count } times. The last change:
+load_periods = Failures:  { $count ->
+        [1] from
+       *[other] { $count } periods from
+    } { $first } to { $last }:
+# $earlier: the same facts as earlier releases laid them out, which their checks match
+reworded = { $shown }
 load_explain = Run `why request { $request }` to trace the last failure.

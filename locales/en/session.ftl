@@ -52,7 +52,6 @@ wait_already_passed = That time has already passed: it is now { $now }.
 verb_boot_daemon_off = { $host } is powered off; `boot { $host }` starts both the host and its Docker daemon
 verb_nothing_to_heal = Nothing to heal: all links are up.
 verb_nothing_to_heal_for = Nothing to heal: all links to and from { $hosts } are up.
-verb_heal_keeps_loss = `heal` restores only cut links. To end the packet loss, run `{ $command }`.
 verb_block_worker = { $host } is not a manager and does not listen on port { $port }; to disconnect it from the managers, run `block { $host } { $port } out`
 verb_nothing_to_unblock = Nothing to unblock: no ports are blocked.
 verb_travel_alone = `{ $name }` must be typed on a line of its own at the prompt

@@ -14,6 +14,7 @@ assume_vagrant_interface = only the private network is modelled; on a real Vagra
 tools_socket_activation = socket activation is not modelled: a stopped Docker daemon stays stopped until you start it
 tools_daemon_config_ignored = the Docker daemon does not read /etc/docker/daemon.json or systemd unit files in the lab
 tools_use_block = use `block HOST PORT` and `unblock HOST PORT`, or `ufw`
+tools_use_link = use `link HOST latency=200ms loss=5%` and `link HOST ok`
 tools_ufw_scope = ufw filters only ssh, the Docker API and Swarm's own ports, including connections that are already open; ports that Docker publishes bypass it, as on a real host
 tools_ufw_other_port = the ufw rule for { $port } does not affect published ports or containers on the host network; to close such a port, use `block HOST PORT`
 tools_ufw_gossip = port 7946 follows its UDP rule; a different rule for TCP is not modelled

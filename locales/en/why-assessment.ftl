@@ -71,8 +71,6 @@ next_inside_container = Docker ran the command. The error comes from the program
 
 ## Nodes and links
 
-cause_link_flaps = The link between { $from } and { $to } keeps going down and up.
-cause_poor_worker_link = The link from { $from } to { $to } has { $percent }% packet loss and a latency of { $latency }, which delays overlay and routing mesh traffic between them.
 cause_gossip_lags = { $node } and { $other } know different tasks on network { $network }. Some requests may fail until gossip has caught up.
 cause_no_session = { $node } is still listed as Ready, but has no session with a manager and is connecting again.
 cause_changing_role = The promotion or demotion of { $node } has not taken effect yet.

@@ -90,6 +90,7 @@ why_traffic_esp = IP protocol 50 (ESP)
 why_traffic_port = port { $port }
 why_powered_off = { $node } is powered off
 why_link_down = the network link from { $from } to { $to } is down
+why_link_dead = { $from } cannot reach { $to } ({ $loss })
 why_inbound_blocked = the firewall on { $node } blocks { $traffic }
 why_outbound_blocked = the firewall on { $node } blocks outgoing traffic on { $traffic }
 why_backend_not_ready = { $task } is not ready for traffic yet

@@ -277,7 +277,6 @@ cause_local_scope = { $network } is a local network of { $node }. Services, and 
 cause_network_status = No problem was found with network { $network } ({ $subnet }). Services on it: { $services }.
 cause_not_attachable = Network { $network } was created without --attachable, so only services can use it, not standalone containers.
 cause_link_down = The network drops all packets from { $from } to { $to }.
-cause_dead_link = The link between { $one } and { $other } has 100% packet loss, so they cannot reach each other.
 cause_blocked_management = The firewall on { $node } blocks TCP port 2377, which nodes use to reach managers and managers use for Raft.
 cause_blocked_gossip = The firewall on { $node } blocks port 7946 (gossip), so nodes do not learn about each other's tasks, for DNS or for load balancing.
 cause_blocked_vxlan = The firewall on { $node } blocks UDP port 4789 (VXLAN), which carries all overlay and routing mesh traffic between nodes.
@@ -359,11 +358,13 @@ cause_clock_ahead = The clock of { $node } is { $offset } ahead, so TLS certific
 cause_clock_behind = The clock of { $node } is { $offset } behind, so TLS certificates appear expired or not yet valid.
 cause_certificate_expired = The swarm certificate of { $node } has expired, because the node could not renew it in time. The managers no longer accept it.
 cause_swarm_not_started = Swarm mode failed to start on { $node } because its certificate was not valid then, and the daemon checks it only at startup.
-cause_cut_off = { $node } is cut off from the managers.
+cause_cut_off = { $node } is cut off from the { $leader ->
+    [true] leader
+   *[false] managers
+}.
 cause_disk_full = The disk of { $node } is full, so it rejects new tasks.
 cause_disk_full_manager = The disk of { $node } is full, so it can neither write its Raft log nor start tasks.
 cause_slow_disk = The disk of manager { $node } needs { $latency } for each write, which delays Raft and can cause elections.
-cause_poor_link = The link from { $from } to { $to } has { $percent }% packet loss and a latency of { $latency }, which can delay heartbeats until a node is marked Down.
 cause_not_reconnected = { $node } is not Ready because the managers have missed its heartbeats, and it has not reconnected yet.
 cause_drained = { $node } is drained, so Swarm runs no service tasks on it.
 cause_node_paused = The availability of { $node } is Pause, so it gets no new tasks.

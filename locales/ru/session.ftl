@@ -52,7 +52,6 @@ wait_already_passed = Этот момент уже наступил: сейча�
 verb_boot_daemon_off = { $host } выключен; `boot { $host }` запустит и хост, и демон Docker
 verb_nothing_to_heal = Восстанавливать нечего: все каналы работают.
 verb_nothing_to_heal_for = Восстанавливать нечего: все каналы { $hosts } работают.
-verb_heal_keeps_loss = `heal` восстанавливает только разорванные каналы. Чтобы убрать потери пакетов, выполните `{ $command }`.
 verb_block_worker = { $host } не менеджер и не слушает порт { $port }; чтобы отрезать его от менеджеров, выполните `block { $host } { $port } out`
 verb_nothing_to_unblock = Открывать нечего: закрытых портов нет.
 verb_travel_alone = `{ $name }` нужно вводить отдельной строкой в командной строке

@@ -68,8 +68,6 @@ next_inside_container = Docker выполнил команду. Ошибку в�
 
 ## Nodes and links
 
-cause_link_flaps = Связь между { $from } и { $to } то пропадает, то появляется.
-cause_poor_worker_link = На канале от { $from } к { $to } потери { $percent }% и задержка { $latency }, что замедляет трафик overlay-сетей и routing mesh между ними.
 cause_gossip_lags = { $node } и { $other } знают о разных задачах в сети { $network }. Пока gossip не сойдётся, часть запросов может не проходить.
 cause_no_session = { $node } ещё числится Ready, но сеанса с менеджером у него нет, и он подключается заново.
 cause_changing_role = Повышение или понижение { $node } ещё не вступило в силу.

@@ -91,6 +91,7 @@ why_traffic_esp = IP-протокол 50 (ESP)
 why_traffic_port = порт { $port }
 why_powered_off = { $node } выключен
 why_link_down = нет связи от { $from } к { $to }
+why_link_dead = у { $from } нет связи с { $to } ({ $loss })
 why_inbound_blocked = межсетевой экран { $node } блокирует { $traffic }
 why_outbound_blocked = межсетевой экран { $node } блокирует исходящий трафик: { $traffic }
 why_backend_not_ready = задача { $task } ещё не готова принимать трафик

@@ -277,7 +277,6 @@ cause_local_scope = { $network } — локальная сеть узла { $nod
 cause_network_status = В сети { $network } ({ $subnet }) проблем не найдено. Сервисы в ней: { $services }.
 cause_not_attachable = Сеть { $network } создана без --attachable, поэтому она доступна только сервисам, но не отдельным контейнерам.
 cause_link_down = Сеть теряет все пакеты от { $from } к { $to }.
-cause_dead_link = На канале между { $one } и { $other } теряется 100% пакетов, поэтому они недоступны друг для друга.
 cause_blocked_management = Межсетевой экран на { $node } блокирует TCP-порт 2377, по которому узлы связываются с менеджерами, а менеджеры — по Raft.
 cause_blocked_gossip = Межсетевой экран на { $node } блокирует порт 7946 (gossip), и узлы не узнают о задачах друг друга: ни для DNS, ни для балансировки.
 cause_blocked_vxlan = Межсетевой экран на { $node } блокирует UDP-порт 4789 (VXLAN), по которому идёт весь трафик overlay-сетей и routing mesh между узлами.
@@ -359,11 +358,13 @@ cause_clock_ahead = Часы { $node } спешат на { $offset }, поэто
 cause_clock_behind = Часы { $node } отстают на { $offset }, поэтому TLS-сертификаты выглядят истёкшими или ещё не действующими.
 cause_certificate_expired = Сертификат swarm на { $node } истёк: узел не смог вовремя его обновить. Менеджеры его больше не принимают.
 cause_swarm_not_started = Режим swarm на { $node } не запустился: сертификат тогда был недействителен, а демон проверяет его только при запуске.
-cause_cut_off = { $node } отрезан от менеджеров.
+cause_cut_off = { $node } отрезан от { $leader ->
+    [true] лидера
+   *[false] менеджеров
+}.
 cause_disk_full = Диск { $node } заполнен, поэтому узел отклоняет новые задачи.
 cause_disk_full_manager = Диск { $node } заполнен, поэтому узел не может ни писать журнал Raft, ни запускать задачи.
 cause_slow_disk = Диску менеджера { $node } нужно { $latency } на каждую запись, что тормозит Raft и может вызывать выборы.
-cause_poor_link = На канале от { $from } к { $to } теряется { $percent }% пакетов при задержке { $latency }; heartbeat могут опаздывать, и узел будет помечен как Down.
 cause_not_reconnected = Узел { $node } не в состоянии Ready: менеджеры не получали от него heartbeat, и он ещё не переподключился.
 cause_drained = Узел { $node } в режиме Drain, поэтому Swarm не запускает на нём задачи сервисов.
 cause_node_paused = Узел { $node } в режиме Pause, поэтому не получает новых задач.

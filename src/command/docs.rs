@@ -147,6 +147,7 @@ fn limits() -> String {
         ("Faults injected by [chaos]", scenario::MAX_FAULTS.to_string()),
         ("Image definitions per scenario", scenario::MAX_IMAGES.to_string()),
         ("Seeds per sweep", scenario::MAX_SEEDS.to_string()),
+        ("Links in one `link` command", observe::faults::MAX_LINKS.to_string()),
         ("Keys of compare --vary", scenario::MAX_GRID_KEYS.to_string()),
         ("Combinations of their values", scenario::MAX_GRID_POINTS.to_string()),
         ("Runs in a comparison with --vary", scenario::MAX_GRID_RUNS.to_string()),

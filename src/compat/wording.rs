@@ -11,7 +11,8 @@ use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 
 /// Newest first.
-const EARLIER: [Locale; 4] = [
+const EARLIER: [Locale; 5] = [
+    Locale::LAST_RELEASE,
     Locale::of_release("en-2a8c478"),
     Locale::of_release("en-f45fd38"),
     Locale::of_release("en-dde44de"),

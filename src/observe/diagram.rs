@@ -29,7 +29,7 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 
 pub(crate) use failures::failed_tasks;
-pub(crate) use hosts::{Role, SLOW_DISK, capitalised};
+pub(crate) use hosts::{Role, capitalised};
 pub(crate) use overlays::{Discovery, OverlayDetail, OverlayMember, Overlays};
 pub(crate) use raft::VOTES_SHOWN;
 pub(crate) use rollout::tag;

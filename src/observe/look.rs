@@ -1,6 +1,6 @@
 //! Output of the `look` verb: the actual state of Raft, the network and the clocks.
 
-use super::{View, WorldView};
+use super::{View, WorldView, faults};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
 use crate::net::{HostId, LinkSpec};
@@ -79,7 +79,13 @@ pub(crate) fn summary_text(world: &World) -> Text {
     }
     lines.extend(world.autoscalers().map(|autoscaler| autoscaler.description()));
     lines.push(registry(world));
-    Text::lines(lines)
+    let faults = faults::in_force(world);
+    let shown = if faults.is_empty() {
+        t!(look_no_faults).line()
+    } else {
+        Text::lines([t!(look_faults, count = faults.len()), faults::listing(&faults)])
+    };
+    Text::Joined(vec![Text::lines(lines), t!(reworded, shown, earlier = "")], "")
 }
 
 /// The leader's term, or else the highest. A candidate that is cut off can be in a later term than the leader.
@@ -146,8 +152,11 @@ fn name_of(world: &World, member: MemberId) -> String {
     listed.map_or_else(|| "-".into(), |host| host.name.to_string())
 }
 
+pub(crate) fn percent(per_million: u32) -> String {
+    (f64::from(per_million) / 10_000.0).to_string()
+}
+
 pub(crate) fn quality_text(spec: &LinkSpec) -> Text {
-    let percent = |per_million: u32| (f64::from(per_million) / 10_000.0).to_string();
     let mut parts = vec![t!(look_latency, latency = spec.latency, jitter = spec.jitter)];
     if spec.loss_per_million > 0 {
         parts.push(t!(look_loss, percent = percent(spec.loss_per_million)));
@@ -203,8 +212,8 @@ pub(crate) fn net_text(world: &World) -> Text {
 }
 
 /// A clock's offset and drift: `+30s`, `-1.8ms, 50ppm slow`.
-fn format_clock(clock: Clock, now: Time) -> Text {
-    if clock.is_right() {
+pub(super) fn format_clock(clock: Clock, now: Time) -> Text {
+    if clock.is_in_sync() {
         return t!(look_clock_in_sync);
     }
     let ahead = clock.wall(now) - now;
@@ -222,7 +231,7 @@ fn format_clock(clock: Clock, now: Time) -> Text {
 pub(crate) fn time_text(world: &World) -> Text {
     let (settings, kernel, now) = (&world.env.settings, &world.env.kernel, world.now());
     let world = &*world.awake();
-    let skewed = world.hosts().iter().filter(|host| !host.clock.is_right()).count();
+    let skewed = world.hosts().iter().filter(|host| !host.clock.is_in_sync()).count();
     let heading = Text::lines([
         t!(look_now, elapsed = now.since(Time::ZERO), handled = kernel.handled(), pending = kernel.pending(), now),
         t!(

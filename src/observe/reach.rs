@@ -3,6 +3,7 @@
 //! The queries have no side effects: they send no packets, draw no random numbers and do not advance any load balancer.
 //! See networking.md §7.
 
+pub(crate) use super::load_summary::load_text;
 use super::look::row;
 use super::why;
 use crate::engine::Duration;
@@ -108,7 +109,7 @@ pub fn answered_by(world: &World, endpoint: Endpoint) -> (String, Arc<str>) {
     (source_in_english(world, RequestSource::Container(endpoint)), world.env.name(endpoint.host).clone())
 }
 
-fn container_name(world: &World, endpoint: Endpoint) -> Option<Text> {
+pub(super) fn container_name(world: &World, endpoint: Endpoint) -> Option<Text> {
     Some(name_of(world.host(endpoint.host).engine.containers.get(&endpoint.container)?).into())
 }
 
@@ -153,55 +154,13 @@ pub fn request(world: &World, number: Option<&str>) -> Result<String, String> {
 }
 
 /// A short container id, for telling apart containers with the same name.
-fn short_id(endpoint: Endpoint) -> String {
+pub(super) fn short_id(endpoint: Endpoint) -> String {
     endpoint.container.text()[..6].to_owned()
 }
 
 /// The summary that `load` prints, in English.
 pub fn load(world: &World, load: &Load) -> String {
     load_text(world, load, true).to_string()
-}
-
-/// Request counts, latency percentiles, backends and periods of failure.
-pub(crate) fn load_text(world: &World, load: &Load, offers_why: bool) -> Text {
-    let (served, failed) = (load.served(), load.failed());
-    // Scripts extract these counts by position, so they must stay the first, third and fifth word.
-    let mut lines = vec![t!(load_summary, total = served + failed, served, failed)];
-    if served > 0 {
-        let at = |permille: u64| Duration::from_micros(i64::try_from(load.within(permille)).unwrap_or(i64::MAX));
-        lines.push(t!(load_latency, p50 = at(500), p90 = at(900), p99 = at(990), max = at(1_000)));
-    }
-    if let Some(times) = load.mean_service_times() {
-        let [queued, stalled, cpu] = [times.queued, times.stalled, times.cpu].map(readable);
-        lines.push(t!(load_server_times, queued, stalled, cpu));
-    }
-    if load.stats.retries > 0 {
-        lines.push(t!(load_retries, retries = load.stats.retries, attempts = load.stats.total + load.stats.retries));
-    }
-    let backend_name = |endpoint: Endpoint| {
-        let name = container_name(world, endpoint).unwrap_or_else(|| t!(load_removed_task));
-        t!(request_backend, name, host = world.env.name(endpoint.host))
-    };
-    let names: Vec<Text> = load.by().map(|(endpoint, _)| backend_name(endpoint)).collect();
-    let backends = load.by().zip(&names).map(|((endpoint, count), name)| {
-        let ambiguous = names.iter().filter(|other| *other == name).count() > 1;
-        let id = if ambiguous { format!(" ({})", short_id(endpoint)) } else { String::new() };
-        Text::Joined(vec![name.clone(), format!("{id}: {count}").into()], "")
-    });
-    if !names.is_empty() {
-        lines.push(t!(load_backends, backends = Text::join(backends, "   ")));
-    }
-    for gap in load.gaps() {
-        let kinds = Text::join(gap.kinds.iter().map(|(kind, count)| format!("{count} {kind}")), ", ");
-        lines.push(t!(load_failures, first = gap.first, last = gap.last, kinds));
-    }
-    for change in load.health_changes() {
-        let host = world.hosts().iter().find(|host| host.interface == change.address);
-        let (at, target) = (change.at, host.map_or_else(|| change.address.to_text(), |host| host.name.to_text()));
-        lines.push(if change.healthy { t!(traffic_restored, at, target) } else { t!(traffic_removed, at, target) });
-    }
-    lines.extend(load.last_failed().filter(|_| offers_why && failed > 0).map(|request| t!(load_explain, request)));
-    Text::lines(lines)
 }
 
 /// The result of a request to a host's port from outside the cluster.

@@ -21,7 +21,7 @@ use crate::swarm::object::{Availability, Id, PortConfig, Service};
 use crate::swarm::requests::RequestDetails;
 use crate::swarm::store::State;
 use crate::swarm::world::swarms::Swarm;
-use crate::swarm::world::{DaemonState, Host, Obstacle, Probe, ProbeReply, ProbeResult, Prober, World};
+use crate::swarm::world::{DaemonState, Host, Obstacle, Probe, ProbeReply, ProbeResult, Prober, RatedLink, World};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -92,6 +92,8 @@ pub(crate) struct Replies {
     pub(crate) answering: BTreeSet<Ipv4Addr>,
     pub(crate) failed: Vec<Failure>,
     pub(crate) is_slow: bool,
+    /// The worst link that an answered one crossed, unless all were sound.
+    pub(crate) poor_link: Option<RatedLink>,
     /// Why an answer did not come from the route's backend.
     bypassed: Option<Obstacle>,
 }
@@ -101,6 +103,7 @@ impl Replies {
         self.answering.extend(other.answering);
         self.failed.extend(other.failed);
         self.is_slow |= other.is_slow;
+        self.poor_link = self.poor_link.max(other.poor_link);
     }
 }
 
@@ -248,6 +251,7 @@ impl<'a> Survey<'a> {
         for probe in probes {
             let reply = self.prober.send(&probe);
             replies.is_slow |= reply.result == ProbeResult::Slow;
+            replies.poor_link = replies.poor_link.max(reply.poor_link);
             // A load does not follow redirects, so one says nothing about the site.
             let is_redirected = matches!(reply.obstacle, Some(Obstacle::Redirected(..)));
             if is_redirected && target.is_none() && self.world.env.rules.why_answers_in_full {

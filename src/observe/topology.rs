@@ -1,7 +1,8 @@
 //! Which hosts can reach each other: the sides of a partition, and the links that are cut within a side.
 
-use crate::net::HostId;
+use crate::net::{HostId, Net};
 use crate::swarm::world::World;
+use crate::swarm::world::quorum::{Quorum, RaftMember};
 use std::collections::BTreeMap;
 
 /// The cuts in force.
@@ -14,10 +15,13 @@ pub(crate) struct Topology {
 
 impl Topology {
     pub fn of(world: &World) -> Self {
-        let net = &world.env.net;
+        Self::of_net(&world.env.net)
+    }
+
+    pub fn of_net(net: &Net) -> Self {
         // Hosts of one class are cut from the same hosts, so one of them can stand for all.
         let mut classes: BTreeMap<(usize, Option<HostId>), Vec<HostId>> = BTreeMap::new();
-        for (host, class) in world.hosts().iter().map(|host| host.id).zip(net.sides()) {
+        for (host, class) in (0..).map(HostId).zip(net.sides()) {
             classes.entry((class, net.interface(host).unplugged.then_some(host))).or_default().push(host);
         }
         let classes: Vec<Vec<HostId>> = classes.into_values().collect();
@@ -47,6 +51,13 @@ impl Topology {
             sides.clear();
         }
         Self { sides, cuts }
+    }
+
+    /// How many of a swarm's `members` run on a side, and whether they form a quorum.
+    pub fn managers_on(&self, world: &World, side: usize, members: &[RaftMember<'_>]) -> (usize, bool) {
+        let mut here = members.to_vec();
+        here.retain(|member| member.is_up() && self.side_of(member.host.id).unwrap_or(0) == side);
+        (here.len(), world.quorum_of(&here).reachable >= Quorum::majority_of(members.len()))
     }
 
     /// The index of a host's side, if the network is partitioned.

@@ -73,6 +73,7 @@ pub(super) fn not_simulated_hint(program: &str, is_restricted: bool) -> Option<T
         "tar" if is_restricted => t!(restricted_use_cp),
         "top" if is_restricted => t!(restricted_use_ps),
         "firewall-cmd" | "iptables" | "nft" => t!(tools_use_block),
+        "tc" if !is_restricted => t!(tools_use_link),
         "shutdown" => t!(shell_use_stop),
         "tar" => t!(shell_use_backup),
         "top" => t!(shell_use_ps),

@@ -24,21 +24,6 @@ use std::sync::Arc;
 const DEFAULT_WAIT_LIMIT: Duration = Duration::from_hours(24);
 
 impl Session {
-    /// The command line that repairs those links of the selected hosts that lose packets, if there are any.
-    fn repair_of_lossy_links(&self, is_selected: impl Fn(&HostId) -> bool) -> Option<String> {
-        if !self.world.env.rules.total_loss_disconnects {
-            return None;
-        }
-        let usual_loss = self.world.env.net.default_link().loss_per_million;
-        let mut commands = Vec::new();
-        for (a, b, link) in self.world.env.net.own_links() {
-            if a < b && (is_selected(&a) || is_selected(&b)) && link.loss_per_million > usual_loss {
-                commands.push(format!("link {} {} loss=0%", self.world.host(a).name, self.world.host(b).name));
-            }
-        }
-        (!commands.is_empty()).then(|| commands.join("; "))
-    }
-
     /// Runs a lab command whose variables have been expanded.
     pub(super) fn run_verb(&mut self, id: TerminalId, text: &str) {
         let named = self.name_hosts(id, text);
@@ -54,6 +39,9 @@ impl Session {
         let parse = if self.world.env.rules.faults_take_several_names { parse_command } else { parse_with_one_name };
         let result = match parse(text) {
             Ok(LabCommand::Each(verbs)) => self.run_each(id, &verbs).map(|()| None),
+            Ok(LabCommand::Links(groups, change)) => self.change_links(id, &groups, &change, text),
+            Ok(LabCommand::ClockOk(host)) => self.restore_clock(id, &host, text),
+            Ok(LabCommand::HealAll) => self.heal_all(id, text),
             Ok(LabCommand::Autoscale(command)) => self.run_autoscale(id, command).map(|text| Some(text.line())),
             Ok(LabCommand::Verb(verb)) => self.verb(id, &verb, text),
             Ok(LabCommand::Request(verb, options)) => self.send_requests(id, &verb, &options).map(|()| None),
@@ -206,7 +194,7 @@ impl Session {
         Ok(None)
     }
 
-    fn verb(&mut self, id: TerminalId, verb: &Verb, text: &str) -> Result<Option<Text>, Text> {
+    pub(super) fn verb(&mut self, id: TerminalId, verb: &Verb, text: &str) -> Result<Option<Text>, Text> {
         let fault = match verb {
             Verb::On { host } => {
                 let home = self.home();
@@ -273,27 +261,11 @@ impl Session {
                 Fault::Crash { host, container, code: exit.map_or(default_code, i32::from) }
             }
             Verb::Partition { groups } => {
-                Fault::Partition(groups.iter().map(|group| self.hosts(group)).collect::<Result<_, _>>()?)
+                let groups: Vec<_> = groups.iter().map(|group| self.hosts(group)).collect::<Result<_, _>>()?;
+                self.announce_other_sides(id, &groups);
+                Fault::Partition(groups)
             }
-            Verb::Heal { hosts } => {
-                let named = self.hosts(hosts)?;
-                let is_selected = |host: &HostId| named.is_empty() || named.contains(host);
-                let repair = self.repair_of_lossy_links(is_selected);
-                if !self.world.env.net.cuts().iter().any(|(from, to)| is_selected(from) || is_selected(to)) {
-                    let message = if let Some(command) = repair {
-                        t!(verb_heal_keeps_loss, command).line()
-                    } else if hosts.is_empty() {
-                        t!(verb_nothing_to_heal).line()
-                    } else {
-                        t!(verb_nothing_to_heal_for, hosts = hosts.join(", ")).line()
-                    };
-                    return self.inject(id, Fault::HealHosts(named), text).map(|_| Some(message));
-                }
-                if let Some(command) = repair {
-                    self.terminals[id.0].warn(t!(verb_heal_keeps_loss, command));
-                }
-                if named.is_empty() { Fault::Heal } else { Fault::HealHosts(named) }
-            }
+            Verb::Heal { hosts } => return self.heal(id, hosts, text),
             Verb::Cut { from, to } => Fault::Cut { from: self.host(from)?, to: self.host(to)? },
             Verb::Block { host, port: SWARM_PORT, out: false } if !self.world.host(self.host(host)?).manages() => {
                 // Workers do not listen on this port, so the rule has no effect.

@@ -43,6 +43,11 @@ impl Clock {
         self.offset == Duration::ZERO && self.drift == 0 && self.gained == Duration::ZERO
     }
 
+    /// Whether it shows the true time and will go on doing so, even if an offset makes up for an earlier drift.
+    pub(crate) fn is_in_sync(&self) -> bool {
+        self.drift == 0 && self.offset == -self.gained
+    }
+
     /// Drift in parts per billion.
     pub fn drift(&self) -> i64 {
         self.drift

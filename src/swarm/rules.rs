@@ -124,6 +124,8 @@ pub(crate) struct Rules {
     pub shutdown_removes_volumes: bool,
     /// Each retransmission is drawn when it is due, total loss is a cut, and Raft sends one message at a time to a peer.
     pub links_follow_tcp: bool,
+    /// `heal all` repairs every fault.
+    pub heal_takes_all: bool,
 }
 
 impl Default for Rules {
@@ -190,9 +192,10 @@ impl Rules {
         total_loss_disconnects: true,
         shutdown_removes_volumes: true,
         links_follow_tcp: true,
+        heal_takes_all: true,
     };
 
-    const MODEL_1_9: Self = Self { links_follow_tcp: false, ..Self::CURRENT };
+    const MODEL_1_9: Self = Self { links_follow_tcp: false, heal_takes_all: false, ..Self::CURRENT };
 
     const MODEL_1_8: Self = Self {
         images_inherit: false,

@@ -50,7 +50,7 @@ pub use fault::Flaps;
 pub(crate) use fault::{AnyFault, FaultRole, PrivateFault};
 pub use fault::{Backup, Fault, FaultError};
 pub use host::{DaemonState, Host};
-pub(crate) use requests::probe::{Footprint, Obstacle, Probe, ProbeReply, ProbeResult, Prober, packet_word};
+pub(crate) use requests::probe::{Footprint, Obstacle, Probe, ProbeReply, ProbeResult, Prober, RatedLink, packet_word};
 pub(crate) use requests::step_process;
 pub(crate) use setup::{HOST_NAME_RULE, is_host_address, is_host_name};
 pub use setup::{HostSpec, WorldConfig};

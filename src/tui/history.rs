@@ -132,6 +132,13 @@ fn fault_kind(world: &World, record: &Record<TraceEvent>) -> Option<Kind> {
     })
 }
 
+/// Whether a record is a further fault of the command that injected the one of `event`, as with `link` for a group.
+fn is_same_command(world: &World, event: EventId, record: &Record<TraceEvent>) -> bool {
+    let TraceEvent::Fault { text, .. } = &record.what else { return false };
+    let mut earlier = world.env.trace.of(event).filter(|other| other.at == record.at && other.event != record.event);
+    earlier.any(|other| matches!(&other.what, TraceEvent::Fault { text: same, .. } if same == text))
+}
+
 impl EventHistory {
     /// Indexes the records added since the last call.
     pub(crate) fn update(&mut self, world: &World, filter: Option<&Filter>) {
@@ -197,6 +204,10 @@ impl EventHistory {
         }
         let cause = self.hidden_causes.get(&record.landmark).copied().unwrap_or(record.landmark);
         let listed = self.events.last().is_some_and(|last| last.event == record.event);
+        if let Some(last) = self.events.last().filter(|last| is_same_command(world, last.event, record)) {
+            self.hidden_causes.insert(record.event, last.event);
+            return;
+        }
         let Some(kind) = fault_kind(world, record).or_else(|| kind_of(&record.what)) else {
             if !listed && record.what.is_notable() {
                 self.hidden_causes.insert(record.event, cause);

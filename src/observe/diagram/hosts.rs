@@ -19,7 +19,7 @@ pub(super) const MAX_DETAILED_HOSTS: usize = 64;
 const MAX_TASKS: usize = 40;
 
 /// A disk that takes this long for a write is marked as slow.
-pub(crate) const SLOW_DISK: Duration = Duration::from_millis(50);
+const SLOW_DISK: Duration = Duration::from_millis(50);
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
@@ -177,7 +177,7 @@ impl Inventory<'_> {
         } else if host.disk.latency >= SLOW_DISK {
             add(NoteKind::Fault, t!(diagram_disk_slow), None);
         }
-        if !host.clock.is_right() {
+        if !host.clock.is_in_sync() {
             add(NoteKind::Fault, t!(diagram_clock_skew), None);
         }
         // The CPU meter counts only servers.

@@ -142,10 +142,8 @@ impl<'a> Inventory<'a> {
         let places: BTreeSet<_> = places.map(|(side, swarm)| (side, swarm.is_none(), swarm)).collect();
         let group = |(side, _, swarm): (usize, bool, Option<usize>)| {
             let members = swarm.map_or(&[][..], |index| &self.swarms[index].members);
-            let is_here = |member: &&RaftMember<'_>| self.topology.side_of(member.host.id).unwrap_or(0) == side;
-            let here: Vec<_> = members.iter().filter(is_here).filter(|member| member.is_up()).copied().collect();
-            let majority = self.world.quorum_of(&here).reachable > members.len() / 2;
-            Group { side, swarm, managers: here.len(), majority }
+            let (managers, majority) = self.topology.managers_on(self.world, side, members);
+            Group { side, swarm, managers, majority }
         };
         places.into_iter().map(group).collect()
     }

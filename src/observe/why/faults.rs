@@ -129,7 +129,7 @@ impl History<'_> {
                 effect(true)
             }
             (FaultTarget::Power(target), Fault::Boot(host)) if *host == target => effect(false),
-            (FaultTarget::Link(..), Fault::Link { .. }) => None,
+            (FaultTarget::Link(..), Fault::Link { spec, .. }) if spec.quality() != Quality::Dead => None,
             (FaultTarget::Link(from, to), _) => self.fault_effect(fault, FaultTarget::Path(from, to)),
             (FaultTarget::Path(from, to), Fault::Partition(groups)) => {
                 let groups_of = |host: HostId| groups.iter().filter(move |group| group.contains(&host));
@@ -197,7 +197,7 @@ impl History<'_> {
                     Some(offset > MAX_CLOCK_OFFSET || -offset > MAX_CLOCK_OFFSET)
                 }
                 // Lowering the loss rate repairs a lossy link, but not a cut one.
-                (FaultTarget::Path(from, to), Some(Fault::Link { a, b, spec }))
+                (FaultTarget::Path(from, to) | FaultTarget::Link(from, to), Some(Fault::Link { a, b, spec }))
                     if spec.quality() < Quality::TooLossy && [(*a, *b), (*b, *a)].contains(&(from, to)) =>
                 {
                     let lossy = state.broken.and_then(|broken| self.fault(broken));

@@ -104,7 +104,10 @@ impl History<'_> {
             };
             Some(Injection { at: self.records[index].at, command: self.fault_command(index)?.clone(), is_fault })
         });
-        injections.collect()
+        let mut injections: Vec<Injection> = injections.collect();
+        // One command can inject several faults. Only the offsets of a clock add up if a command is repeated.
+        injections.dedup_by(|a, b| a.at == b.at && a.command == b.command && !a.command.starts_with("clock"));
+        injections
     }
 
     /// The subject's symptoms in `world`, which is this history's or that of a replay.

@@ -52,6 +52,12 @@ impl Worst {
             Unit::Seeds if value as u64 == 1 => "1 seed".into(),
             Unit::Seeds => format!("{value} seeds"),
             Unit::Number if number(value) == number(bound) => value.to_string(),
+            // Three decimals are enough if they can neither hide a small value nor carry it across its bound.
+            Unit::Number
+                if value.abs() >= 0.1 && (value - bound).abs() > 0.001 && (value - value.round()).abs() > 0.001 =>
+            {
+                number((value * 1e3).round() / 1e3)
+            }
             Unit::Number => number(value),
         }
     }

@@ -5,7 +5,9 @@ use crate::net::LinkSpec;
 use crate::scenario::run::{Options, data_centre};
 use crate::scenario::{Plan, Step, chaos};
 use crate::session::POWER_PROGRAMS;
-use crate::session::shell::verb::{ClockChange, DiskState, KillTarget, LinkState, RegistryState, variables};
+use crate::session::shell::verb::{
+    ClockChange, DiskState, KillTarget, LinkChange, LinkState, RegistryState, variables,
+};
 use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
 use crate::shell::syntax::{Command, Kind, List};
 use std::collections::BTreeMap;
@@ -234,6 +236,12 @@ impl LabCommand {
         match self {
             Self::Verb(verb) | Self::Image(verb, _) => verb_effects(verb, text, healthy),
             Self::Each(verbs) => verbs.iter().flat_map(|(verb, text)| verb_effects(verb, text, healthy)).collect(),
+            Self::Links(groups, change) => link_effects(groups, change, healthy),
+            Self::ClockOk(host) => repairs(&["clock", "drift"], &[host]),
+            Self::HealAll => {
+                let of_hosts = ["power", "pause", "port", "disk", "clock", "drift", "registry"];
+                [repairs(&of_hosts, &[]), repairs(&LINK_FAULTS, &[])].concat()
+            }
             Self::Request(..)
             | Self::Background(_)
             | Self::Ssh(_)
@@ -243,6 +251,33 @@ impl LabCommand {
             | Self::Heartbeats(_) => Vec::new(),
         }
     }
+}
+
+/// The scopes of the faults that `link ... ok` repairs.
+const LINK_FAULTS: [&str; 7] = ["cut", "flap", "latency", "jitter", "loss", "duplicate", "mtu"];
+
+/// The repair of each kind of fault that involves all these hosts. An empty name stands for any host.
+fn repairs(kinds: &[&str], hosts: &[&str]) -> Vec<(Change, Scope)> {
+    let named = hosts.iter().filter(|host| !host.is_empty());
+    let scopes = kinds.iter().map(|kind| std::iter::once(kind).chain(named.clone()).map(|word| (*word).to_owned()));
+    scopes.map(|scope| (Change::Repairs, scope.collect())).collect()
+}
+
+fn link_effects(groups: &[Vec<String>], change: &LinkChange, healthy: LinkSpec) -> Vec<(Change, Scope)> {
+    let mut ends = Vec::new();
+    if let [only] = groups {
+        ends.push([only[0].as_str(), ""]);
+    }
+    for (index, group) in groups.iter().enumerate() {
+        for other in groups[..index].iter().flatten() {
+            ends.extend(group.iter().map(|host| [host.as_str(), other]));
+        }
+    }
+    let effects = ends.into_iter().flat_map(|[a, b]| match change {
+        LinkChange::Set(verb) => verb_effects(&verb.with_ends(a, b), "", healthy),
+        LinkChange::Restore => repairs(&LINK_FAULTS, &[a, b]),
+    });
+    effects.collect()
 }
 
 fn verb_effects(verb: &Verb, text: &str, healthy: LinkSpec) -> Vec<(Change, Scope)> {

@@ -21,7 +21,7 @@ use crate::swarm::scheduler::QueueOrder;
 #[doc(hidden)]
 pub use self::expand_variables as filled_in;
 pub use crate::compat::shell::parse_verb as parse;
-pub(crate) use command::LabCommand;
+pub(crate) use command::{LabCommand, LinkChange};
 pub(crate) use extent::{Substitutions, extent, mask_substitutions};
 pub use help::{VerbDoc, documentation, help, table};
 pub(crate) use help::{help_text, lesson_commands, overview};

@@ -91,8 +91,8 @@ fn heal_names_the_repair_of_a_link_that_loses_every_packet() {
 fn heal_names_a_lossy_link_while_it_restores_a_cut_one() {
     let mut lab = TestShell::new();
     lab.out("link w1 m1 loss=80%; partition w2");
-    let (_, warning, status) = lab.run("heal");
-    assert!(warning.contains("link m1 w1 loss=0%"), "{warning}");
+    let (output, _, status) = lab.run("heal");
+    assert!(output.contains("link m1 w1 ok"), "{output}");
     assert_eq!(status, 0);
     assert_eq!(lab.session.world().env.net.cuts(), []);
 }

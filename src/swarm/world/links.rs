@@ -280,7 +280,11 @@ impl Env {
     /// Changes the link between two hosts.
     pub(super) fn set_link(&mut self, a: HostId, b: HostId, spec: LinkSpec) {
         let is_faster = spec.longest_delay() < self.net.link(a, b).longest_delay();
-        self.net.set_link(a, b, spec);
+        if spec == self.net.default_link() {
+            self.net.reset_link(a, b);
+        } else {
+            self.net.set_link(a, b, spec);
+        }
         if is_faster {
             self.retime_packets(&[(a, b), (b, a)]);
         }

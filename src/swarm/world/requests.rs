@@ -14,8 +14,8 @@ pub(super) mod probe;
 mod proxy;
 mod serve;
 
+use super::dataplane::dns;
 use super::dataplane::transit::{SentPacket, send_first_packet};
-use super::dataplane::{dns, follow};
 use super::event::Event;
 use super::{ClientEvent, Env, World};
 use crate::engine::limits::MAX_CALLS_PER_REQUEST;
@@ -120,8 +120,8 @@ impl World {
 
     /// Adds the hops to a packet that was sent without them, because its request was expected to succeed.
     fn explain(&self, connection: &Connection, sent: &mut SentPacket) {
-        let (_, path) = follow(&self.hosts, &self.env, connection.from, connection.to, sent.entry, true);
-        sent.hops = path.steps.unwrap_or_default();
+        let ends = (connection.from, connection.to);
+        sent.hops = send_first_packet(&self.hosts, &self.env, ends, sent.entry, sent.draw, true).hops;
     }
 
     /// Records a failed DNS lookup as a request, so that `why` can explain it. Returns its number. `is_subrequest` marks

@@ -5,9 +5,9 @@ mod docker;
 use super::DiagramSubject;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
-use crate::observe::diagram::{Inventory, SLOW_DISK};
+use crate::observe::diagram::Inventory;
+use crate::observe::faults::{self, ActiveFault, FaultKind};
 use crate::observe::look::quality_text;
-use crate::observe::topology::Topology;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::without_digest;
 use crate::swarm::object::Task;
@@ -90,17 +90,33 @@ impl<'a> Builder<'a> {
         self.add(Explain, &t!(diagram_why), format!("why {subject}"));
     }
 
+    fn repair(&mut self, fault: &ActiveFault) {
+        let label = match fault.kind {
+            FaultKind::Flap => t!(diagram_stop_flapping),
+            FaultKind::Cut | FaultKind::Partition | FaultKind::Interface => t!(diagram_link_up),
+            FaultKind::Link => t!(diagram_link_reset),
+            FaultKind::Port => t!(diagram_unblock),
+            FaultKind::Disk => t!(diagram_repair_disk),
+            FaultKind::Clock => t!(diagram_repair_clock),
+            FaultKind::Registry => t!(diagram_repair_registry),
+            FaultKind::Pause => t!(ui_fault_resume),
+            FaultKind::Daemon => t!(diagram_start_daemon),
+            FaultKind::Power => t!(ui_fault_boot),
+        };
+        if self.menu.entries.iter().all(|entry| entry.command != fault.repair) {
+            self.add(Repair, &label, fault.repair.clone());
+        }
+    }
+
     fn host(&mut self, host: &Host) {
         let (name, net) = (&host.name, &self.world.env.net);
         self.menu.title = name.to_string();
         self.why(name);
-        match host.daemon {
-            DaemonState::Off => self.add(Repair, &t!(ui_fault_boot), format!("boot {name}")),
-            DaemonState::Killed | DaemonState::Stopped => {
-                self.add(Repair, &t!(diagram_start_daemon), format!("boot {name} daemon"));
-            }
-            _ if host.is_paused() => self.add(Repair, &t!(ui_fault_resume), format!("resume {name}")),
-            _ => {}
+        let mut faults = faults::in_force(self.world);
+        faults.retain(|fault| fault.hosts.contains(&host.id));
+        // Cuts and ports have one entry each, however many there are.
+        for fault in faults.iter().rev().filter(|fault| !fault.kind.is_cut() && fault.kind != FaultKind::Port) {
+            self.repair(fault);
         }
         let others: Vec<&Host> =
             self.world.hosts().iter().map(|other| &**other).filter(|other| other.id != host.id).collect();
@@ -108,13 +124,9 @@ impl<'a> Builder<'a> {
         if others.iter().any(is_cut) {
             self.add(Repair, &t!(diagram_heal_host), format!("heal {name}"));
         }
-        let is_blocked = net.blocked().chain(net.blocked_out()).any(|(blocked, _)| blocked == host.id);
+        let is_blocked = faults.iter().any(|fault| fault.kind == FaultKind::Port);
         if is_blocked {
             self.add(Repair, &t!(diagram_unblock), format!("unblock {name}"));
-        }
-        let has_bad_disk = host.disk.full || host.disk.latency >= SLOW_DISK;
-        if has_bad_disk {
-            self.add(Repair, &t!(diagram_repair_disk), format!("disk {name} ok"));
         }
         if host.daemon == DaemonState::Off {
             return;
@@ -128,6 +140,7 @@ impl<'a> Builder<'a> {
         if !others.iter().all(is_cut) {
             let rest: Vec<&str> = others.iter().map(|other| &*other.name).collect();
             self.add(Fault, &t!(diagram_isolate), format!("partition {name} | {}", rest.join(" ")));
+            self.add(Fault, &t!(diagram_bad_connection), format!("link {name} loss=30%"));
         }
         if !is_blocked && host.manager.is_some() {
             self.add(Fault, &t!(ui_fault_block), format!("block {name} {}", self.world.env.swarm_port(host.id)));
@@ -135,7 +148,7 @@ impl<'a> Builder<'a> {
         if !is_blocked && host.disk.node.is_some() {
             self.add(Fault, &t!(diagram_block_overlay), format!("block {name} 4789"));
         }
-        if !has_bad_disk {
+        if !faults.iter().any(|fault| fault.kind == FaultKind::Disk) {
             self.add(Fault, &t!(ui_fault_disk_full), format!("disk {name} full"));
             self.add(Fault, &t!(ui_fault_disk_slow), format!("disk {name} slow=200ms"));
         }
@@ -230,14 +243,11 @@ impl<'a> Builder<'a> {
             self.add(Explain, &t!(diagram_why_leader), "why leader".into());
         }
         let (forward, backward) = (net.is_cut(first.id, second.id), net.is_cut(second.id, first.id));
-        if forward || backward {
+        if forward || backward || self.world.env.flaps.includes(first.id, second.id) {
             self.add(Repair, &t!(diagram_link_up), format!("link {a} {b} up"));
         }
         if spec != net.default_link() {
-            let default = net.default_link();
-            let loss = f64::from(default.loss_per_million) / 10_000.0;
-            let quality = format!("latency={} jitter={} loss={loss}%", default.latency, default.jitter);
-            self.add(Repair, &t!(diagram_link_reset), format!("link {a} {b} {quality}"));
+            self.add(Repair, &t!(diagram_link_reset), format!("link {a} {b} ok"));
         }
         if !(forward && backward) {
             self.add(Fault, &t!(diagram_link_take_down), format!("link {a} {b} down"));
@@ -274,9 +284,17 @@ impl<'a> Builder<'a> {
     fn network(&mut self) {
         self.menu.title = self.cx.words.render(&t!(diagram_network));
         self.add(Explain, &t!(diagram_look_net), "look net".into());
-        let topology = Topology::of(self.world);
-        if !topology.sides.is_empty() || !topology.cuts.is_empty() {
+        let faults = faults::in_force(self.world);
+        if faults.iter().any(|fault| fault.kind.is_cut()) {
             self.add(Repair, &t!(ui_fault_heal), "heal".into());
+        }
+        let of_links = faults.iter().filter(|fault| matches!(fault.kind, FaultKind::Flap | FaultKind::Link));
+        for fault in of_links.take(MAX_FINDINGS) {
+            self.detail(&fault.description);
+            self.repair(fault);
+        }
+        if faults.iter().any(|fault| !fault.kind.is_cut()) && faults::has_heal_all(self.world) {
+            self.add(Repair, &t!(diagram_heal_all), "heal all".into());
         }
     }
 

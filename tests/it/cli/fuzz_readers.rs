@@ -1,6 +1,6 @@
 //! Seeded mutation fuzzing of the template, Compose and recording readers. Any input may be rejected; none may panic.
 //!
-//! For a long run: `PROPTEST_CASES=100000 cargo test --test it fuzz_readers -- --nocapture`.
+//! For a long run: `PROPTEST_CASES=100000 cargo test --test it fuzz_readers -- --include-ignored --nocapture`.
 
 use crate::support::{cases, root};
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -169,7 +169,7 @@ fn service_changes_fail_requests_only_when_no_task_runs() {
         lab.pass(seconds(2));
         lab.run("m1", command);
         let result = lab.wait_for_exit("w2", Duration::from_minutes(5)).expect("the load finishes");
-        let kept = |line: &&str| !line.starts_with("Latency:") && !line.starts_with("Backends:");
+        let kept = |line: &&str| !line.starts_with("Latency:") && !line.contains(" on ");
         let _ = writeln!(output, "{replicas} of {replicas} run, {command}:");
         result.stdout.lines().filter(kept).for_each(|line| output += &format!("  {line}\n"));
     }

@@ -5,5 +5,6 @@ mod faults;
 mod output;
 mod prompt;
 mod random_lines;
+mod repairs;
 mod tools;
 mod transcripts;

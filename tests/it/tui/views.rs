@@ -238,7 +238,7 @@ fn clicks_switch_tabs_and_select_a_whole_box() {
 fn the_fault_menu_and_key_help_fit_a_normal_terminal() {
     let mut lab = swarm();
     press(&mut lab, "esc f");
-    shows(&mut lab, NORMAL, &["Freeze dockerd; containers keep running", "Restore all network links"]);
+    shows(&mut lab, NORMAL, &["Freeze dockerd; containers keep running", "Restore all cut links", "heal all"]);
     press(&mut lab, "esc ?");
     shows(&mut lab, NORMAL, &["switch view", "save as a scenario"]);
     for words in Locale::all().map(Messages::for_locale) {

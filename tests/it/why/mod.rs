@@ -11,6 +11,7 @@ mod locales;
 mod managers;
 mod nodes;
 mod outcomes;
+mod partitions;
 mod pattern;
 mod placement;
 mod repairs;

@@ -18,6 +18,7 @@
 //! Every `?` also runs the suggested command on a copy, which must lose nothing that a warning has not announced.
 //!
 //! A `*` after the number of workers gives the last host a rare architecture and the engine label `disk=ssd`.
+//! A `%` there gives every link 1 % loss.
 //!
 //! A rule is named by its message, without `cause_`. The subject `-` is the whole cluster.
 
@@ -148,10 +149,13 @@ fn cluster(case: &str) -> WhyHarness {
     match size.split_once('+') {
         Some((managers, workers)) => {
             let mut config =
-                WorldConfig::swarm(0, managers.parse().unwrap(), workers.trim_end_matches('*').parse().unwrap());
+                WorldConfig::swarm(0, managers.parse().unwrap(), workers.trim_end_matches(['*', '%']).parse().unwrap());
             if let Some(host) = config.hosts.last_mut().filter(|_| workers.ends_with('*')) {
                 host.arch = "s390x".into();
                 host.engine_labels.insert("disk".into(), "ssd".into());
+            }
+            if workers.ends_with('%') {
+                config.link.loss_per_million = 10_000;
             }
             WhyHarness::new(config)
         }

@@ -188,7 +188,8 @@ fn the_managers_that_count_after_heavy_packet_loss_accept_writes() {
         for link in links {
             lab.run(&format!("link {link} loss={}%", 50 + random.below(46)));
         }
-        lab.run(&format!("wait {}s", 1 + random.below(120)));
+        // TCP reaches its longest backoff only after some minutes.
+        lab.run(&format!("wait {}s", 1 + random.below(600)));
         for link in links {
             lab.run(&format!("link {link} loss=0%"));
         }

@@ -49,6 +49,9 @@ impl Answer<'_> {
         let others: Vec<Text> = others.map(|finding| finding.summary()).collect();
         let mut out = three_parts(self.cx, first);
         list(&mut out, others, MAX_OTHERS);
+        if matches!(self.subject, "quorum" | "leader" | "last") {
+            out.extend(super::partition::prompt_advice(self.cx).map(Line::Note));
+        }
         out
     }
 

@@ -12,7 +12,7 @@ use super::{
     request, service,
 };
 use crate::i18n::{Text, t};
-use crate::net::HostId;
+use crate::net::{HostId, Quality};
 use crate::swarm::object::Service;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::swarms::Swarm;
@@ -176,6 +176,8 @@ pub(crate) struct Assessment {
     pub(crate) headline: Text,
     /// The managers that the leader reaches.
     pub(crate) quorum: Quorum,
+    /// Which side has the quorum, if the swarm is partitioned.
+    partition: Option<Text>,
     /// In the order of the rules.
     pub(super) entries: Vec<Entry>,
     /// The commands and requests that failed too long ago to be mentioned unasked.
@@ -241,6 +243,7 @@ impl Assessment {
             }
             entries.extend(probed);
         }
+        entries.extend(statuses.iter().filter_map(|status| over_poor_link(cx, status)));
         let level = entries.iter().map(|entry| entry.level).max().unwrap_or(Level::Healthy);
         let worst = entries
             .iter()
@@ -265,6 +268,7 @@ impl Assessment {
             level,
             headline,
             quorum: cx.quorum,
+            partition: cx.partition().map(|partition| partition.headline(cx)),
             entries,
             earlier,
             statuses,
@@ -340,6 +344,7 @@ impl Assessment {
         Some(match (message_id(&finding.cause), argument(&finding.cause, "service")) {
             ("cause_converging", Some(service)) => t!(verdict_tasks_changing, service),
             ("cause_short_of_tasks", Some(service)) => t!(verdict_tasks_missing, service),
+            ("cause_partition", _) => self.partition.clone()?,
             _ => finding.summary(),
         })
     }
@@ -383,6 +388,17 @@ impl Assessment {
     pub(crate) fn findings(&self) -> impl Iterator<Item = Text> {
         self.ranked().into_iter().map(|entry| entry.finding.summary())
     }
+}
+
+/// The link that slows or fails a service's requests.
+fn over_poor_link(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
+    let (a, b) = status.failing_link.or(status.poor_link)?;
+    let finding = link::as_bad_as(cx, a, b, Quality::Lossy)?;
+    let finding = match status.failing_link {
+        Some(_) => finding.after(t!(cause_requests_fail, service = status.name)).rated(Severity::Error),
+        None => finding.after(t!(cause_requests_slow, service = status.name)).rated(Severity::Warning),
+    };
+    Some(Entry::new(&status.name, Topic::Request, finding))
 }
 
 /// Explains why the requests of services would fail, whether or not a client has sent one.

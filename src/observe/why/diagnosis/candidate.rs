@@ -7,6 +7,7 @@ use super::harm::{Part, Parts};
 use super::trial::Trials;
 use super::{caution, change, data, network};
 use crate::i18n::{Text, t};
+use crate::observe::faults;
 use crate::swarm::network::{DATA_PORT, GOSSIP_PORT};
 use crate::swarm::world::SWARM_PORT;
 use crate::swarm::world::edits::{Edit, Edited};
@@ -14,6 +15,10 @@ use std::collections::BTreeSet;
 
 /// Maximum number of changes whose reversal is proposed.
 const MAX_REVERSALS: usize = 8;
+
+/// Maximum number of repairs that an answer names one by one.
+const MAX_SPELLED_OUT: usize = 3;
+pub(super) const HEAL_ALL: &str = "heal all";
 
 /// How much a command disturbs, least first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -41,7 +46,8 @@ pub(super) struct Candidate<'a> {
 impl<'a> Candidate<'a> {
     pub(super) fn new(command: String, advice: Option<Text>) -> Self {
         // A rule heals two hosts, which can leave the rest of a partition in place.
-        let command = if command.starts_with("heal ") { "heal".to_owned() } else { command };
+        let command =
+            if command.starts_with("heal ") && !command.starts_with(HEAL_ALL) { "heal".to_owned() } else { command };
         let advice = advice.or_else(|| purpose(&command));
         let disruption = if caution::is_irreversible(&command) {
             Disruption::Loss
@@ -150,7 +156,7 @@ pub(super) fn propose<'a>(
     let mut seen = BTreeSet::new();
     together.retain(|command| seen.insert(*command));
     if together.len() > 1 {
-        all.push(Candidate::new(together.join("; "), Some(t!(next_end_faults))));
+        all.push(Candidate::new(with_heal_all(cx, &together), Some(t!(next_end_faults))));
     }
     let mut seen = BTreeSet::new();
     all.retain(|candidate| seen.insert(candidate.command.clone()));
@@ -159,21 +165,39 @@ pub(super) fn propose<'a>(
     with_pins.collect()
 }
 
+/// Joins commands. If there are many, `heal all` takes the place of those that it covers.
+fn with_heal_all(cx: &Context<'_>, commands: &[&str]) -> String {
+    let line = commands.join("; ");
+    let faults = faults::in_force(cx.world);
+    let mut others = commands.to_vec();
+    others.retain(|command| faults.iter().all(|fault| fault.repair != *command));
+    if commands.len() - others.len() <= MAX_SPELLED_OUT || !faults::has_heal_all(cx.world) {
+        return line;
+    }
+    // These would be repeated: an offset adds up, and a running daemon needs no start.
+    others.retain(|command| !command.starts_with("clock ") && !command.ends_with("start docker"));
+    others.insert(0, HEAL_ALL);
+    others.join("; ")
+}
+
 /// The line that ends a finding's fault together with the other active ones, if there are any.
 pub(super) fn with_other_faults<'a>(trials: &Trials<'a>, now: &Assessment, finding: &Finding) -> Option<Candidate<'a>> {
     let start = format!("{}; ", finding.command.as_ref()?);
     let mut all = propose(trials, trials.cx, now, Some(finding), &Parts::new()).into_iter();
-    all.find(|candidate| candidate.disruption == Disruption::Infrastructure && candidate.command.starts_with(&start))
+    all.find(|candidate| {
+        let ends_it = candidate.command.starts_with(&start) || candidate.command.starts_with(HEAL_ALL);
+        candidate.disruption == Disruption::Infrastructure && ends_it
+    })
 }
 
 /// The repairs of the cut links, of Swarm's blocked ports and of each link's MTU, whether or not a rule has noticed them.
 fn network_repairs(cx: &Context<'_>) -> Vec<String> {
     let net = &cx.world.env.net;
-    let mtu = net.default_link().mtu();
-    let narrow = net.own_links().filter(|(a, b, link)| a < b && link.mtu() < mtu).take(MAX_REVERSALS);
-    let widened = narrow.map(|(a, b, _)| format!("link {} {} mtu={mtu}", cx.name(a), cx.name(b)));
+    let narrow = cx.poor_links().iter().filter(|poor| poor.limits_mtu());
+    let widened = narrow.take(MAX_REVERSALS).map(|poor| poor.repair(cx.world));
     let blocked = net.blocked().filter(|(_, port)| [SWARM_PORT, GOSSIP_PORT, DATA_PORT].contains(port));
     let firewalls = blocked.take(MAX_REVERSALS).map(|(host, port)| network::firewall(cx, &[cx.world.host(host)], port));
     let opened = firewalls.filter_map(|finding| finding.command);
-    (!net.cuts().is_empty()).then(|| "heal".to_owned()).into_iter().chain(widened).chain(opened).collect()
+    let is_cut = faults::in_force(cx.world).iter().any(|fault| fault.kind.is_cut());
+    is_cut.then(|| "heal".to_owned()).into_iter().chain(widened).chain(opened).collect()
 }

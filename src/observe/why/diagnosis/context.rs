@@ -1,9 +1,11 @@
 //! What rules can examine, and how they address a command to the right host.
 
 use super::finding::Finding;
+use super::partition::Partition;
 use super::{Question, Sandbox};
 use crate::engine::Time;
 use crate::net::HostId;
+use crate::observe::faults::PoorLinks;
 use crate::observe::why::History;
 use crate::shell::quote;
 use crate::swarm::daemon::engine::Container;
@@ -112,6 +114,8 @@ pub(super) struct Context<'a> {
     running: Cache<ServiceKey, Vec<Endpoint>>,
     newest_nodes: BTreeMap<HostId, &'a Node>,
     ends: OnceCell<BTreeMap<SlotName, Vec<Time>>>,
+    partition: OnceCell<Option<Partition>>,
+    poor_links: OnceCell<Vec<PoorLinks>>,
     depth: Cell<u8>,
     /// The [work](Self::work) of its probes.
     pub(super) probing: Cell<u64>,
@@ -147,6 +151,8 @@ impl<'a> Context<'a> {
             ufw,
             here,
             lab,
+            partition: OnceCell::new(),
+            poor_links: OnceCell::new(),
             contact: Cache::new(),
             network_findings: Cache::new(),
             running: Cache::new(),
@@ -330,6 +336,14 @@ impl<'a> Context<'a> {
     /// Like [`Self::on`], for a command that needs the host's daemon.
     pub(super) fn docker_on(&self, host: &Host, command: &str) -> Option<String> {
         self.on(host, command).filter(|_| host.daemon == DaemonState::Running && !host.is_paused())
+    }
+
+    pub(super) fn partition(&self) -> Option<&Partition> {
+        self.partition.get_or_init(|| Partition::of(self)).as_ref()
+    }
+
+    pub(super) fn poor_links(&self) -> &[PoorLinks] {
+        self.poor_links.get_or_init(|| PoorLinks::all(self.world))
     }
 
     /// Whether a host can change the swarm.

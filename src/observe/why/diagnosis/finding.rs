@@ -150,13 +150,18 @@ impl Finding {
         self.remaining.as_ref().is_some_and(|causes| causes.contains(&message_id(&self.cause)))
     }
 
+    /// Whether `heal` repairs it.
+    pub(super) fn is_cut(&self) -> bool {
+        self.is("cause_link_down") || self.is("cause_partition")
+    }
+
     /// Whether two findings have one cause. All cut links count as one partition.
     pub(super) fn has_cause_of(&self, other: &Self) -> bool {
         let is_boot_of_several = self.is("cause_managers_off")
             && self.command.iter().flat_map(|line| line.split("; ")).any(|boot| Some(boot) == other.command.as_deref());
         self.cause == other.cause
             || self.other_hosts.iter().any(|(_, cause)| *cause == other.cause)
-            || (self.is("cause_link_down") && other.is("cause_link_down"))
+            || (self.is_cut() && other.is_cut())
             || is_boot_of_several
     }
 

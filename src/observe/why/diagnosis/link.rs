@@ -1,55 +1,93 @@
-//! Rules about the links between the nodes of a swarm.
+//! Rules about the links between the nodes of a swarm. Links that have the same fault share one finding.
 
 use super::context::Context;
 use super::finding::{Finding, Severity};
 use super::{network, node};
-use crate::engine::Duration;
-use crate::i18n::t;
-use crate::net::{HostId, LinkSpec, Quality};
+use crate::i18n::{Text, t};
+use crate::net::{HostId, Quality};
+use crate::observe::faults::{LinkSet, PoorLinks};
+use crate::observe::look::percent;
 use crate::swarm::network::DATA_PORT;
 use crate::swarm::world::Host;
 
-/// Maximum number of links that are reported of each kind.
-const MAX_LINKS: usize = 8;
+/// Maximum number of findings of each kind.
+const MAX_FINDINGS: usize = 8;
+/// Maximum number of links of a finding that keep the sentence of earlier releases.
+const MAX_SENTENCES: usize = 64;
 
 /// The faulty links, or those of one host, each with one of its ends.
 pub(super) fn faults<'a>(cx: &Context<'a>, only: Option<&Host>) -> Vec<(&'a Host, Finding)> {
-    let (env, net) = (&cx.world.env, &cx.world.env.net);
-    let ends = |a: HostId, b: HostId| {
-        let is_asked = only.is_none_or(|host| host.id == a || host.id == b);
-        (is_asked && cx.swarm.contains(a) && cx.swarm.contains(b)).then(|| (cx.world.host(a), cx.world.host(b)))
-    };
-    let flapping = env.flaps.pairs().filter_map(|(a, b)| ends(a, b)).map(|(from, to)| {
-        let finding = Finding::error(t!(cause_link_flaps, from = from.name, to = to.name));
-        (from, finding.run(format!("link {} {} flap=off", from.name, to.name)))
-    });
+    let flapping = LinkSet::flapping(cx.world);
+    let flapping = flapping.iter().filter_map(|links| Some((subject(cx, links, only)?, flaps(cx, links))));
+    let cut = cx.world.env.net.cuts().into_iter().filter(|(a, b)| is_asked(cx, (*a, *b), only));
     // The rules about nodes report a link whose loss has cut one off.
-    let is_in_contact = |host: &Host| node::out_of_contact(cx, host).is_none();
-    let cut = net.cuts().into_iter().filter_map(|(a, b)| ends(a, b));
     let cut = cut
-        .filter(|(from, to)| is_in_contact(from) && is_in_contact(to))
+        .map(|(from, to)| (cx.world.host(from), cx.world.host(to)))
+        .filter(|(from, to)| node::out_of_contact(cx, from).is_none() && node::out_of_contact(cx, to).is_none())
         .filter_map(|(from, to)| Some((from, network::obstacle(cx, from, to, DATA_PORT)?.rated(Severity::Warning))));
+    let poor = cx.poor_links().iter().filter(|poor| poor.quality(cx.world) > Quality::Sound);
     let poor =
-        net.own_links().filter(|(a, b, link)| a < b && *link != net.default_link() && link.quality() > Quality::Sound);
-    let poor = poor.filter_map(|(a, b, link)| {
-        let (one, other) = ends(a, b)?;
-        let (from, to) = if one.manages() && !other.manages() { (other, one) } else { (one, other) };
-        if let Some(finding) = dead(cx, from, to) {
-            return Some((from, finding.rated(Severity::Warning)));
-        }
-        Some((from, poor_link(cx, from, to, link)))
-    });
-    flapping.take(MAX_LINKS).chain(cut.take(MAX_LINKS)).chain(poor.take(MAX_LINKS)).collect()
+        poor.filter_map(|poor| Some((subject(cx, &poor.links, only)?, finding(cx, poor).rated(Severity::Warning))));
+    flapping.take(MAX_FINDINGS).chain(cut.take(MAX_FINDINGS)).chain(poor.take(MAX_FINDINGS)).collect()
 }
 
-/// The link between two hosts loses every packet. Both ends get the same finding.
-pub(super) fn dead(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> {
-    if cx.world.env.net.quality(from.id, to.id) != Quality::Dead {
+fn is_asked(cx: &Context<'_>, (a, b): (HostId, HostId), only: Option<&Host>) -> bool {
+    only.is_none_or(|host| host.id == a || host.id == b) && cx.swarm.contains(a) && cx.swarm.contains(b)
+}
+
+/// The host under which `why` lists these links, if the question concerns one of them.
+fn subject<'a>(cx: &Context<'a>, links: &LinkSet, only: Option<&Host>) -> Option<&'a Host> {
+    let (a, b) = links.pairs(cx.world.hosts().len()).into_iter().find(|ends| is_asked(cx, *ends, only))?;
+    Some(match links {
+        LinkSet::OfHost(host) => cx.world.host(*host),
+        LinkSet::Between(_) => worker_first(cx.world.host(a), cx.world.host(b)).0,
+    })
+}
+
+fn worker_first<'a>(one: &'a Host, other: &'a Host) -> (&'a Host, &'a Host) {
+    if one.manages() && !other.manages() { (other, one) } else { (one, other) }
+}
+
+/// A sentence for each link, the lower host first. Checks that were written for earlier releases match those.
+pub(super) fn sentences(cx: &Context<'_>, links: &LinkSet, sentence: impl Fn(&Host, &Host) -> Text) -> Text {
+    let pairs = links.pairs(cx.world.hosts().len()).into_iter().take(MAX_SENTENCES);
+    Text::join(pairs.map(|(a, b)| sentence(cx.world.host(a.min(b)), cx.world.host(a.max(b)))), "\n")
+}
+
+/// The link between two hosts keeps going down and up.
+pub(super) fn flapping(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> {
+    LinkSet::flapping(cx.world).iter().find(|links| links.contains(from.id, to.id)).map(|links| flaps(cx, links))
+}
+
+fn flaps(cx: &Context<'_>, links: &LinkSet) -> Finding {
+    let each = sentences(cx, links, |from, to| t!(one_link_flaps, from = from.name, to = to.name));
+    Finding::error(t!(cause_link_flaps, each, links = links.text(cx.world)))
+        .advise(t!(next_heal))
+        .run(links.command(cx.world, "flap=off"))
+}
+
+/// The link between two hosts has this quality, or a worse one.
+pub(super) fn as_bad_as(cx: &Context<'_>, a: HostId, b: HostId, limit: Quality) -> Option<Finding> {
+    let net = &cx.world.env.net;
+    if net.quality(a, b) < limit {
         return None;
     }
-    let one = cx.name(from.id.min(to.id));
-    let other = cx.name(from.id.max(to.id));
-    Some(Finding::error(t!(cause_dead_link, one, other)).run(format!("link {one} {other} loss=0%")))
+    let own = cx.poor_links().iter().filter(|poor| poor.links.contains(a, b));
+    Some(match own.max_by_key(|poor| poor.quality(cx.world)) {
+        Some(poor) => finding(cx, poor),
+        None => Finding::warning(t!(cause_poor_network, settings = PoorLinks::settings_of(net.link(a, b))))
+            .run("look net".to_owned()),
+    })
+}
+
+/// The link between two hosts loses every packet.
+pub(super) fn dead(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> {
+    as_bad_as(cx, from.id, to.id, Quality::Dead)
+}
+
+/// The link between two managers is too slow or too lossy for Raft.
+pub(super) fn unusable(cx: &Context<'_>, host: &Host, manager: &Host) -> Option<Finding> {
+    as_bad_as(cx, host.id, manager.id, Quality::TooSlow)
 }
 
 /// A link between running managers that delays their votes.
@@ -57,24 +95,8 @@ pub(super) fn delaying_election(cx: &Context<'_>) -> Option<Finding> {
     if !cx.world.env.rules.why_answers_in_full {
         return None;
     }
-    let up = Vec::from_iter(cx.raft_members.iter().filter(|member| member.is_up()).map(|member| member.host));
-    for (index, one) in up.iter().enumerate() {
-        for other in &up[index + 1..] {
-            if let Some(finding) = delaying(cx, one, other) {
-                return Some(finding);
-            }
-        }
-    }
-    None
-}
-
-/// The link between two managers is too slow or too lossy for Raft.
-pub(super) fn unusable(cx: &Context<'_>, host: &Host, manager: &Host) -> Option<Finding> {
-    if cx.world.env.net.quality(host.id, manager.id).carries_raft() {
-        return None;
-    }
-    let (from, to) = in_order(host, manager);
-    delaying(cx, from, to)
+    let up = Vec::from_iter(cx.raft_members.iter().filter(|member| member.is_up()).map(|member| member.host.id));
+    up.iter().find_map(|one| up.iter().find_map(|other| as_bad_as(cx, *one, *other, Quality::Unstable)))
 }
 
 /// A link that delays a node's heartbeats to a working manager.
@@ -82,43 +104,39 @@ pub(super) fn delaying_heartbeats(cx: &Context<'_>, host: &Host) -> Option<Findi
     if !cx.world.env.rules.why_answers_in_full {
         return None;
     }
-    let managers = cx.followers.iter().filter(|member| member.host.id != host.id);
-    managers.map(|member| in_order(host, member.host)).find_map(|(from, to)| delaying(cx, from, to))
+    cx.followers.iter().find_map(|member| as_bad_as(cx, host.id, member.host.id, Quality::Unstable))
 }
 
-/// The ends of a link in the order of [`faults`], so that an answer names it once.
-fn in_order<'a>(host: &'a Host, manager: &'a Host) -> (&'a Host, &'a Host) {
-    if host.manages() && manager.id < host.id { (manager, host) } else { (host, manager) }
-}
-
-/// The settings of a link delay or drop heartbeats.
-fn delaying(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> {
-    let link = cx.world.env.net.link(from.id, to.id);
-    if link.quality() < Quality::Unstable {
-        return None;
-    }
-    dead(cx, from, to).or_else(|| Some(poor_link(cx, from, to, link)))
-}
-
-/// The jitter of a link, if it exceeds that of the others.
-fn added_jitter(cx: &Context<'_>, link: LinkSpec) -> Option<Duration> {
-    let env = &cx.world.env;
-    (env.rules.why_answers_in_full && link.jitter > env.net.default_link().jitter).then_some(link.jitter)
-}
-
-fn poor_link(cx: &Context<'_>, one: &Host, other: &Host, link: LinkSpec) -> Finding {
-    let (from, to) = (&one.name, &other.name);
-    let default = cx.world.env.net.default_link();
-    let mut latency = link.latency.to_string();
-    let mut repair = format!("link {from} {to} loss=0% latency={}", default.latency);
-    if let Some(jitter) = added_jitter(cx, link) {
-        latency += &format!("–{}", link.latency + jitter);
-        repair += &format!(" jitter={}", default.jitter);
-    }
-    let percent = (f64::from(link.loss_per_million) / 10_000.0).to_string();
-    let cause = match other.manages() && link.quality() >= Quality::Unstable {
-        true => t!(cause_poor_link, from, to, percent, latency),
-        false => t!(cause_poor_worker_link, from, to, percent, latency),
+fn finding(cx: &Context<'_>, poor: &PoorLinks) -> Finding {
+    let each = sentences(cx, &poor.links, |one, other| sentence(cx, one, other));
+    let fault = poor.description(cx.world);
+    let carries_heartbeats = match &poor.links {
+        LinkSet::OfHost(_) => true,
+        links => links.hosts().into_iter().any(|host| cx.world.host(host).manages()),
     };
-    Finding::warning(cause).run(repair)
+    let finding = match poor.quality(cx.world) {
+        Quality::Dead => Finding::error(t!(cause_dead_link, each, fault)),
+        quality if quality >= Quality::Unstable && carries_heartbeats => {
+            Finding::warning(t!(cause_poor_link, each, fault))
+        }
+        _ => Finding::warning(t!(cause_poor_worker_link, each, fault)),
+    };
+    finding.advise(t!(next_heal)).run(poor.repair(cx.world))
+}
+
+/// All the settings of one link.
+fn sentence(cx: &Context<'_>, one: &Host, other: &Host) -> Text {
+    let net = &cx.world.env.net;
+    let quality = net.quality(one.id, other.id);
+    if quality == Quality::Dead {
+        return t!(one_link_dead, one = one.name, other = other.name);
+    }
+    let link = net.link(one.id, other.id);
+    let mut latency = link.latency.to_string();
+    if link.jitter > net.default_link().jitter {
+        latency += &format!("–{}", link.longest_delay());
+    }
+    let (from, to) = worker_first(one, other);
+    let heartbeats = to.manages() && quality >= Quality::Unstable;
+    t!(one_link_poor, from = from.name, to = to.name, percent = percent(link.loss_per_million), latency, heartbeats)
 }

@@ -66,6 +66,9 @@ pub(super) fn obstacle(cx: &Context<'_>, from: &Host, to: &Host, port: u16) -> O
         return Some(finding);
     }
     if net.is_cut(from.id, to.id) {
+        if let Some(finding) = link::flapping(cx, from, to).or_else(|| cx.partition()?.between(from.id, to.id)) {
+            return Some(finding);
+        }
         let finding = Finding::error(t!(cause_link_down, from = from.name, to = to.name));
         return Some(finding.advise(t!(next_heal)).run(format!("heal {} {}", from.name, to.name)));
     }

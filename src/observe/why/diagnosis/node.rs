@@ -74,7 +74,7 @@ pub(super) fn out_of_contact(cx: &Context<'_>, host: &Host) -> Option<Finding> {
 
 /// Why a host's node takes no tasks, or its manager does not vote.
 pub(super) fn unavailable(cx: &Context<'_>, host: &Host) -> Option<Finding> {
-    findings(cx, host).into_iter().min_by_key(|finding| finding.severity)
+    faults(cx, host).into_iter().min_by_key(|finding| finding.severity)
 }
 
 /// A word that selects this node in a command. A host that has rejoined has two nodes with its name.
@@ -225,7 +225,8 @@ fn cut_off(cx: &Context<'_>, host: &Host) -> Option<Finding> {
         None => cx.managers().filter(|other| other.id != host.id && other.manager.is_some()).collect(),
     };
     let problems: Option<Vec<Finding>> = peers.into_iter().map(problem).collect();
-    Some(problems?.into_iter().next()?.after(t!(cause_cut_off, node = host.name)))
+    let leader = cx.leader.is_some() && cx.votes(host);
+    Some(problems?.into_iter().next()?.after(t!(cause_cut_off, node = host.name, leader)))
 }
 
 /// A manager's link to the leader does not carry Raft.

@@ -5,8 +5,10 @@ use super::assessment::{self, Assessment, Entry, Level, Tone, Topic, Verdict};
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, message_id};
 use super::harm::Part;
+use super::partition::prompt_advice;
 use super::{group, repair};
 use crate::i18n::{Locale, Text, t};
+use crate::observe::faults::{self, FaultKind};
 use crate::observe::why::Explanation;
 use crate::observe::why::explanation::Line;
 use crate::observe::why::layout::WIDTH;
@@ -49,14 +51,30 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
                 finding.observations.append(&mut finding.reversed);
             }
             out = with_finding(cx, assessment, &out, &entry, finding);
+            // Total loss can also split the network, and the pictures then show sides.
+            if let Some(partition) = cx.partition()
+                && entry.finding.is("cause_dead_link")
+            {
+                out.note(partition.sides.clone());
+            }
+            causes.extend(other_cuts(cx, &entry.finding));
             list(&mut out, causes, MAX_OTHERS);
         }
         None if is_healthy(assessment) => {
             out.note(assessment.opening(None));
-            list(&mut out, down_nodes(cx, assessment), MAX_OTHERS);
+            let mut harmless = down_nodes(cx, assessment);
+            for poor in cx.poor_links() {
+                harmless.push(t!(
+                    answer_harmless_link,
+                    fault = poor.description(cx.world),
+                    command = poor.repair(cx.world)
+                ));
+            }
+            list(&mut out, harmless, MAX_OTHERS);
         }
         None => out.append(three_parts(cx, nothing_found())),
     }
+    out.extend(prompt_advice(cx).map(Line::Note));
     for other in others {
         let [services, control_plane] = other.verdicts().map(Verdict::text);
         let verdicts = t!(verdict_other_swarm, swarm = other.name, services, control_plane);
@@ -183,13 +201,21 @@ fn with_finding(
     mut finding: Finding,
 ) -> Explanation {
     let is_harmless = is_healthy(assessment) && finding.reversed.is_empty();
+    let most = MAX_ROWS - usize::from(prompt_advice(cx).is_some());
     let mut has_more = !finding.evidence.is_empty() || !finding.reversed.is_empty();
     finding.evidence.clear();
     finding.reversed.clear();
+    // The sides say who is unreachable, and the verdict counts the managers.
+    let only_names_host = finding.lead.as_ref().is_some_and(|lead| message_id(lead) == "cause_task_on_node");
+    let is_about_hosts = only_names_host || matches!(entry.topic, Topic::Quorum | Topic::Node);
+    if finding.is("cause_partition") && is_about_hosts && cx.leader.is_some() {
+        finding.cause = t!(reworded, shown = finding.cause, earlier = finding.summary());
+        finding.lead = None;
+    }
     has_more |= finding.alternative.take_if(|alternative| only_looks(cx, alternative)).is_some();
     let mut out = verdicts.clone();
     out.append(three_parts(cx, finding.clone()));
-    if finding.alternative.take().is_some() && rows(&out) > MAX_ROWS {
+    if finding.alternative.take().is_some() && rows(&out) > most {
         has_more = true;
         out = verdicts.clone();
         out.append(three_parts(cx, finding));
@@ -197,7 +223,7 @@ fn with_finding(
     if is_harmless {
         out = prefixed(&assessment.opening(Some(entry)), out);
     }
-    if has_more && !entry.subject.is_empty() && rows(&out) < MAX_ROWS {
+    if has_more && !entry.subject.is_empty() && rows(&out) < most {
         out.note(t!(answer_details, command = format!("why {}", quote(&entry.subject))));
     }
     out
@@ -229,6 +255,21 @@ fn other_causes(cx: &Context<'_>, assessment: &Assessment, first: &Entry, advise
     listed[1..].iter().map(reference).collect()
 }
 
+/// The cut links, unless the leading finding names them all. `heal` repairs them together, so they have no findings.
+fn other_cuts(cx: &Context<'_>, first: &Finding) -> Vec<Text> {
+    if !first.is_cut() {
+        return Vec::new();
+    }
+    let mut cuts = faults::in_force(cx.world);
+    cuts.retain(|fault| {
+        fault.kind == FaultKind::Cut || (fault.kind == FaultKind::Partition && !first.is("cause_partition"))
+    });
+    if first.is("cause_link_down") && matches!(&cuts[..], [only] if only.hosts.len() == 2) {
+        return Vec::new();
+    }
+    cuts.into_iter().map(|fault| t!(answer_sentence, text = fault.description)).collect()
+}
+
 /// Why `docker node ls` shows nodes as Down, although that does no harm.
 fn down_nodes(cx: &Context<'_>, assessment: &Assessment) -> Vec<Text> {
     if !cx.world.env.rules.why_answers_in_full {
@@ -251,7 +292,10 @@ fn down_nodes(cx: &Context<'_>, assessment: &Assessment) -> Vec<Text> {
 fn is_effect(finding: &Finding, advised: &Finding) -> bool {
     let Some(remaining) = &advised.remaining else { return false };
     let commands: Vec<&str> = advised.command.iter().flat_map(|line| line.split("; ")).collect();
-    let own = if finding.is("cause_link_down") { Some("heal") } else { finding.command.as_deref() };
+    if commands.contains(&super::candidate::HEAL_ALL) {
+        return false;
+    }
+    let own = if finding.is_cut() { Some("heal") } else { finding.command.as_deref() };
     let own: Vec<&str> = own.iter().flat_map(|line| line.split("; ")).collect();
     let has_own_repair = own.len() < commands.len() && own.iter().any(|command| commands.contains(command));
     !has_own_repair && !remaining.contains(&message_id(&finding.cause))

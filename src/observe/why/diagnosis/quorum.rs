@@ -71,7 +71,10 @@ fn powered_off_together(cx: &Context<'_>) -> Option<Finding> {
 
 pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
     let quorum = Some(cx.quorum).filter(|quorum| quorum.is_lost())?;
-    let lead = t!(cause_quorum_lost, reachable = quorum.reachable, total = quorum.total, needed = quorum.needed());
+    let mut lead = t!(cause_quorum_lost, reachable = quorum.reachable, total = quorum.total, needed = quorum.needed());
+    if let Some(leader) = cx.raft_members.iter().find_map(|member| cx.world.distant_leader(member.host)) {
+        lead = t!(cause_leader_too_slow, lead, node = leader.name);
+    }
     let mut reasons = absences(cx);
     if let Some(together) = powered_off_together(cx) {
         let first = reasons.iter().take_while(|reason| !reason.is("cause_powered_off")).count();

@@ -279,7 +279,15 @@ fn success(goal: &Parts, harmed: &Parts, left: &Parts, Plan { edits, trial, .. }
     repaired.retain(|part| left.iter().all(|other| other.name() != part.name()));
     let seen = if !clients.is_disjoint(harmed) && clients.is_disjoint(left) {
         let again = !edits.is_empty();
-        t!(trial_serving, again, time = trial.recovery(&clients))
+        let time = trial.recovery(&clients);
+        let serving = t!(trial_serving, again, time);
+        // Clients return at once after a repair of the network, whereas managers wait for TCP and an election.
+        let managers = trial.recovery(&[Part::ControlPlane].into());
+        if repaired.contains(&Part::ControlPlane) && managers > time {
+            t!(trial_control_plane_later, serving, time = managers)
+        } else {
+            serving
+        }
     } else if repaired.is_empty() {
         t!(trial_helped)
     } else {

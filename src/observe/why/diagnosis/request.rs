@@ -2,7 +2,7 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, Severity, argument, message_id};
-use super::{change, link, names, network, node, overload, ports, proxy, replicas, service, storage};
+use super::{change, names, network, node, overload, ports, proxy, replicas, service, storage, timeout};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::observe::reach::{outcome_text, place_text};
@@ -277,7 +277,9 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
         let lead = t!(cause_upstream_failed, server, url);
         return if finding.is_guess() { finding.fact(lead) } else { finding.after(lead) };
     }
-    if let Some(finding) = waited_too_long(cx, trace).or_else(|| not_http(cx, trace)) {
+    if let Some(finding) =
+        timeout::finding(cx, trace).or_else(|| waited_too_long(cx, trace)).or_else(|| not_http(cx, trace))
+    {
         return finding;
     }
     let found = match (&trace.to, &trace.outcome) {
@@ -459,7 +461,7 @@ fn dropped(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
             cx.world.env.net.blocked().any(|rule| rule == (to, port)).then(|| network::firewall(cx, &[host(to)], port))
         }
         DropCause::Lost(from, to, port) => network::either_way(cx, host(from), host(to), port),
-        DropCause::Poor(from, to) => link::dead(cx, host(from), host(to)),
+        DropCause::Poor(..) => None,
         DropCause::Nobody(id, port) => {
             let gap = ports::publisher(cx, port).and_then(|(service, _)| lost_during_update(cx, service));
             let is_drain = |gap: &Finding| message_id(&gap.cause) == "cause_drain_stops_first";

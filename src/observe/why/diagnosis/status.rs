@@ -1,8 +1,9 @@
 //! The status of each service for the verdict: what [its clients get](crate::observe::serving), and what its tasks do.
 
 use super::context::Context;
+use super::timeout;
 use super::{names, service};
-use crate::net::HostId;
+use crate::net::{HostId, Quality};
 use crate::observe::serving::{self, Containers, Misdirection, Replies, RouteResult, Survey};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::health::HealthStatus;
@@ -36,6 +37,10 @@ pub(super) struct ServiceStatus {
     pub(super) restarts: Option<TaskState>,
     /// The nodes at which every request fails, if none fails at any other.
     pub(super) failing_nodes: Vec<HostId>,
+    /// The worst link that delays its requests.
+    pub(super) poor_link: Option<(HostId, HostId)>,
+    /// A link on which its requests time out, although a patient client may get through.
+    pub(super) failing_link: Option<(HostId, HostId)>,
     pub(super) failed_probe: Option<Probe>,
     pub(super) misdirection: Option<Misdirection>,
 }
@@ -101,11 +106,16 @@ fn status(cx: &Context<'_>, survey: &mut Survey<'_>, service: &Service) -> Optio
         traffic.answering.clear();
     }
     traffic.merge(replies);
-    let Replies { answering, failed, is_slow, .. } = traffic;
+    let Replies { answering, failed, is_slow, poor_link, .. } = traffic;
+    let failing_link = match poor_link {
+        Some((quality, ends)) if quality >= Quality::TooLossy => Some(ends),
+        Some(_) => timeout::of_service(cx, service),
+        None => None,
+    };
     let containers = survey.containers(service);
     let serving = if !answering.is_empty() {
-        let whole = if is_slow { Serving::Slowly } else { Serving::All };
-        if failed.is_empty() && misdirection.is_none() { whole } else { Serving::Partly }
+        let whole = if is_slow || poor_link.is_some() { Serving::Slowly } else { Serving::All };
+        if failed.is_empty() && misdirection.is_none() && failing_link.is_none() { whole } else { Serving::Partly }
     } else if !has_clients && containers.iter().any(|(_, container)| is_ready(cx, container)) {
         Serving::Running
     } else if !has_clients && is_idle(cx, survey.state, service) {
@@ -122,6 +132,8 @@ fn status(cx: &Context<'_>, survey: &mut Survey<'_>, service: &Service) -> Optio
     }
     Some(ServiceStatus {
         name: service.name().clone(),
+        poor_link: poor_link.map(|(_, ends)| ends),
+        failing_link,
         serving: under_overload(cx, containers).map_or(serving, |loaded| loaded.max(serving)),
         has_clients,
         restarts: service::restart_loop(cx, service),

@@ -143,7 +143,13 @@ impl Verdict {
             Some(_) if !accepts_writes(cx) => verdict(Tone::Warning, t!(verdict_unstable), details),
             Some(_) if total == 1 => verdict(Tone::Good, t!(verdict_available), Vec::new()),
             Some(_) if reachable == total => verdict(Tone::Good, t!(verdict_available), details),
-            Some(_) => verdict(Tone::Warning, t!(verdict_available), details),
+            Some(_) => {
+                let mut state = t!(verdict_available);
+                if let Some(side) = cx.partition().and_then(|partition| partition.managing_side(cx)) {
+                    state = t!(verdict_on_side, state, side);
+                }
+                verdict(Tone::Warning, state, details)
+            }
         }
     }
 }

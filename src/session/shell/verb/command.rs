@@ -11,6 +11,11 @@ pub(crate) enum LabCommand {
     Verb(Verb),
     /// `kill` or `boot` with several names: the command for each name, with its text.
     Each(Vec<(Verb, String)>),
+    /// `link` with groups of hosts, or with `ok`. A single group has one host, and stands for all its links.
+    Links(Vec<Vec<String>>, LinkChange),
+    /// `clock HOST ok`.
+    ClockOk(String),
+    HealAll,
     /// `open` or `load` with options that [`Verb`] lacks.
     Request(Verb, RequestOptions),
     /// `load ... &`, `load` or `load stop`.
@@ -31,6 +36,13 @@ pub(crate) enum LabCommand {
     },
 }
 
+#[derive(Clone, Debug)]
+pub(crate) enum LinkChange {
+    /// The command for one link, whose [ends](Verb::with_ends) are placeholders.
+    Set(Box<Verb>),
+    Restore,
+}
+
 impl LabCommand {
     /// The hosts that must exist for the command to run. Excludes the target of `kill NAME`, which may be a task.
     pub(crate) fn hosts(&self) -> Vec<&str> {
@@ -48,8 +60,10 @@ impl LabCommand {
                 _ => verb.hosts(),
             },
             Self::Each(verbs) => verbs.iter().flat_map(|(verb, _)| verb.hosts()).collect(),
-            Self::Ssh(host) => vec![host],
+            Self::Links(groups, _) => groups.iter().flatten().map(String::as_str).collect(),
+            Self::Ssh(host) | Self::ClockOk(host) => vec![host],
             Self::Background(_)
+            | Self::HealAll
             | Self::Scheduling(_)
             | Self::Autoscale(_)
             | Self::Heartbeats(_)
@@ -66,7 +80,7 @@ impl LabCommand {
     pub(crate) fn is_read_only(&self) -> bool {
         match self {
             Self::Verb(verb) => verb.is_read_only(),
-            Self::Each(_) => false,
+            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::HealAll => false,
             Self::Export { .. } => true,
             Self::Request(..) | Self::Ssh(_) | Self::Autoscale(AutoscaleCommand::List | AutoscaleCommand::Show(_)) => {
                 true
@@ -86,12 +100,23 @@ impl LabCommand {
             Self::Verb(verb) => !verb.is_read_only(),
             Self::Request(..) | Self::Ssh(_) | Self::Export { .. } => false,
             Self::Background(command) => !matches!(command, BackgroundCommand::List),
-            Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) | Self::Each(_) => true,
+            Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => true,
+            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::HealAll => true,
         }
     }
 }
 
 impl Verb {
+    /// This `link` command for the link between two other hosts.
+    pub(crate) fn with_ends(&self, one: &str, other: &str) -> Self {
+        let mut verb = self.clone();
+        if let Self::Link { a, b, .. } | Self::LinkState { a, b, .. } = &mut verb {
+            one.clone_into(a);
+            other.clone_into(b);
+        }
+        verb
+    }
+
     pub(crate) fn is_read_only(&self) -> bool {
         matches!(
             self,

@@ -5,6 +5,7 @@
 
 pub(super) mod autoscale;
 mod clock;
+mod link;
 pub(super) mod request;
 pub(super) mod scheduling;
 mod several;
@@ -111,17 +112,18 @@ impl<'a> Reader<'a> {
     }
 
     pub(super) fn duration(&self, text: &str, span: Span, positive: bool) -> ParseResult<Duration> {
-        match Duration::parse(text) {
-            Ok(duration) if !positive || !duration.is_negative() => Ok(duration),
-            Ok(_) => Err(self.error(span, format!("the duration `{text}` is negative"))),
-            Err(_) if text.bytes().all(|byte| byte.is_ascii_digit()) && !text.is_empty() => {
-                let unit = self.peek().filter(|next| matches!(*next, "ms" | "s" | "m" | "h")).unwrap_or("s");
+        match parse_with_days(text) {
+            Some(duration) if !positive || !duration.is_negative() => Ok(duration),
+            Some(_) => Err(self.error(span, format!("the duration `{text}` is negative"))),
+            None if text.bytes().all(|byte| byte.is_ascii_digit()) && !text.is_empty() => {
+                let usual = if self.verb == "link" && text.len() > 1 { "ms" } else { "s" };
+                let unit = self.peek().filter(|next| matches!(*next, "ms" | "s" | "m" | "h" | "d")).unwrap_or(usual);
                 Err(ShellError::new(span, format!("the duration `{text}` has no unit"))
                     .help(format!("did you mean `{text}{unit}`?")))
             }
-            Err(_) => Err(self
+            None => Err(self
                 .error(span, format!("`{text}` is not a duration"))
-                .help("use a number and a unit: 300ms, 30s, 1m30s, 2h")),
+                .help("use a number and a unit: 300ms, 30s, 1m30s, 2h, 1d")),
         }
     }
 
@@ -138,7 +140,10 @@ impl<'a> Reader<'a> {
 
     /// Rejects pipes, redirections and other shell operators, which most lab commands do not support.
     fn no_operators(&self) -> ParseResult<()> {
-        match self.args.iter().find(|arg| matches!(arg.text.as_str(), "|" | "||" | "&" | "&&" | ">" | ">>")) {
+        match self.args[self.next..]
+            .iter()
+            .find(|arg| matches!(arg.text.as_str(), "|" | "||" | "&" | "&&" | ">" | ">>"))
+        {
             None => Ok(()),
             Some(arg) => {
                 let message = format!("`{}` cannot be used after this lab command", arg.text);
@@ -190,7 +195,7 @@ impl<'a> Reader<'a> {
         };
         self.verb = doc.name;
         let is_background = doc.name == "load" && self.take_ampersand();
-        if !matches!(doc.name, "wait" | "partition" | "note" | "mark" | "why" | "policy" | "queue") {
+        if !matches!(doc.name, "wait" | "partition" | "link" | "note" | "mark" | "why" | "policy" | "queue") {
             self.no_operators()?;
         }
         let command = match doc.name {
@@ -203,6 +208,12 @@ impl<'a> Reader<'a> {
             "open" => self.open()?,
             "load" => self.load(is_background)?,
             "kill" if self.peek().is_some_and(|name| name.starts_with('%')) => self.stop_loads()?,
+            "link" => self.link()?,
+            "clock" => self.clock()?,
+            "heal" if self.peek() == Some("all") && self.args.len() == 2 => {
+                self.take();
+                LabCommand::HealAll
+            }
             "image" => self.image()?,
             "save" => self.save()?,
             _ => LabCommand::Verb(self.body()?),
@@ -263,7 +274,7 @@ impl<'a> Reader<'a> {
                 Verb::Crash { task, exit }
             }
             "unhealthy" => Verb::Unhealthy { task: self.task("a task")? },
-            "partition" => self.partition()?,
+            "partition" => Verb::Partition { groups: self.groups(self.args.len())? },
             "heal" => {
                 let mut hosts = Vec::new();
                 while let Some(arg) = self.take() {
@@ -291,8 +302,6 @@ impl<'a> Reader<'a> {
                 let port = self.take().map(|arg| self.port(&arg)).transpose()?;
                 Verb::Unblock { host, port }
             }
-            "link" => self.link()?,
-            "clock" => self.clock()?,
             "disk" => {
                 let host = self.host()?;
                 let arg = self.require("`full`, `slow=DURATION` or `ok`")?;
@@ -411,10 +420,13 @@ impl<'a> Reader<'a> {
         Ok(Verb::WaitUntil { condition: condition.text, at: condition.span, limit })
     }
 
-    fn partition(&mut self) -> ParseResult<Verb> {
+    /// Parses groups of hosts that `|` separates, up to the argument with the index `end`.
+    fn groups(&mut self, end: usize) -> ParseResult<Vec<Vec<String>>> {
         let mut groups: Vec<Vec<String>> = vec![Vec::new()];
         let mut last = self.head();
-        while let Some(arg) = self.take() {
+        while self.next < end
+            && let Some(arg) = self.take()
+        {
             last = arg.span;
             for (index, part) in arg.text.split('|').enumerate() {
                 if index > 0 {
@@ -446,7 +458,7 @@ impl<'a> Reader<'a> {
         if groups.len() < 2 {
             return Err(self.error(last, "a partition needs at least two groups of hosts"));
         }
-        Ok(Verb::Partition { groups })
+        Ok(groups)
     }
 
     fn cut(&mut self) -> ParseResult<Verb> {
@@ -494,57 +506,15 @@ impl<'a> Reader<'a> {
         }
         Ok(Some((key.to_string(), value.to_string(), arg.span)))
     }
+}
 
-    /// Parses `up`, `down`, `flap=2s` or `flap=off`, if one of them is next.
-    fn link_state(&mut self) -> ParseResult<Option<LinkState>> {
-        let Some(arg) = self.args.get(self.next).cloned() else { return Ok(None) };
-        let state = match (arg.text.as_str(), arg.text.strip_prefix("flap=")) {
-            ("up", _) => LinkState::Up,
-            ("down", _) => LinkState::Down,
-            (_, Some("off")) => LinkState::Flaps(None),
-            (_, Some(text)) => {
-                let every = self.duration(text, arg.span, true)?;
-                if every < Duration::from_millis(1) {
-                    return Err(self.error(arg.span, "the flap interval must be at least 1ms"));
-                }
-                LinkState::Flaps(Some(every))
-            }
-            _ => return Ok(None),
-        };
-        self.next += 1;
-        Ok(Some(state))
+/// Parses a duration as Docker does, but with days before the other units: `1d12h`.
+fn parse_with_days(text: &str) -> Option<Duration> {
+    let Some((days, rest)) = text.split_once('d') else { return Duration::parse(text).ok() };
+    if days.contains(char::is_alphabetic) || rest.starts_with(['+', '-']) {
+        return None;
     }
-
-    fn link(&mut self) -> ParseResult<Verb> {
-        let a = self.host()?;
-        let b = self.require("a host")?;
-        let b = self.other_host(&a, &b)?;
-        if let Some(state) = self.link_state()? {
-            return Ok(Verb::LinkState { a, b, state });
-        }
-        let (mut latency, mut jitter, mut loss, mut duplicate, mut mtu) = (None, None, None, None, None);
-        let from = self.next;
-        while let Some((key, value, span)) = self.setting(&["latency", "jitter", "loss", "duplicate", "mtu"])? {
-            let share = || {
-                Share::parse(&value).ok_or_else(|| {
-                    self.error(span, format!("invalid percentage `{value}`: must be between 0% and 100%"))
-                })
-            };
-            match key.as_str() {
-                "latency" => latency = Some(self.duration(&value, span, true)?),
-                "jitter" => jitter = Some(self.duration(&value, span, true)?),
-                "loss" => loss = Some(share()?),
-                "mtu" => {
-                    let bytes = value.parse().ok().filter(|bytes| (576..=9_000).contains(bytes));
-                    let invalid = || self.error(span, format!("invalid MTU `{value}`: must be between 576 and 9000"));
-                    mtu = Some(bytes.ok_or_else(invalid)?);
-                }
-                _ => duplicate = Some(share()?),
-            }
-        }
-        if self.next == from {
-            self.require("a setting (latency, jitter, loss, duplicate, mtu, `down`, `up` or `flap=DURATION`)")?;
-        }
-        Ok(Verb::Link { a, b, latency, jitter, loss, duplicate, mtu })
-    }
+    let days = Duration::parse(&format!("{days}h")).ok()?.as_nanos().checked_mul(24)?;
+    let rest = if rest.is_empty() { 0 } else { Duration::parse(rest).ok()?.as_nanos() };
+    days.checked_add(if text.starts_with('-') { -rest } else { rest }).map(Duration::from_nanos)
 }

@@ -33,7 +33,9 @@ impl PacketWalk<'_> {
             () if net.host(to) == HostState::Off => t!(why_powered_off, node = receiver),
             () if net.host(from) == HostState::Off => t!(why_powered_off, node = sender),
             () if net.is_cut(from, to) => t!(why_link_down, from = sender, to = receiver),
-            () if net.is_severed(from, to) => t!(why_packet_loss, percent = "100"),
+            () if net.is_severed(from, to) => {
+                t!(why_link_dead, from = sender, to = receiver, loss = t!(why_packet_loss, percent = "100"))
+            }
             () if net.blocked().any(|rule| rule == (to, port)) => {
                 t!(why_inbound_blocked, traffic, node = receiver)
             }

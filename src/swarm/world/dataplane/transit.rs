@@ -35,6 +35,8 @@ pub(in crate::swarm::world) struct SentPacket {
     pub hops: Vec<Step>,
     /// The links that can lose the request or the response.
     pub lossy_links: Vec<LinkEnds>,
+    /// The key and the attempt number that decided its losses.
+    pub draw: (Key, u64),
 }
 
 /// Where a packet was lost: on which leg, and whether it was the reply.
@@ -161,7 +163,17 @@ pub(in crate::swarm::world) fn send_first_packet(
             lost.annotate(&mut hops, link_name);
         }
     }
-    SentPacket { outcome, entry: chosen, fresh, bottleneck, handshake_rtt, request_rtt, hops, lossy_links }
+    SentPacket {
+        outcome,
+        entry: chosen,
+        fresh,
+        bottleneck,
+        handshake_rtt,
+        request_rtt,
+        hops,
+        lossy_links,
+        draw: (rng_key, attempt),
+    }
 }
 
 impl Env {

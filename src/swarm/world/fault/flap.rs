@@ -17,6 +17,10 @@ pub struct Flaps {
 }
 
 impl Flaps {
+    pub(crate) fn includes(&self, a: HostId, b: HostId) -> bool {
+        self.links.contains_key(&pair(a, b))
+    }
+
     /// The ends of each flapping link.
     pub(crate) fn pairs(&self) -> impl Iterator<Item = (HostId, HostId)> {
         self.links.keys().copied()

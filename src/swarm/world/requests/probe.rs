@@ -61,6 +61,15 @@ pub(crate) struct ProbeReply {
     /// The containers that worked on it.
     pub(crate) servers: Vec<Endpoint>,
     pub(crate) obstacle: Option<Obstacle>,
+    /// If it was answered, the worst link that it crossed, unless all were sound.
+    pub(crate) poor_link: Option<RatedLink>,
+}
+
+/// A link's quality and its ends.
+pub(crate) type RatedLink = (Quality, (HostId, HostId));
+
+fn worst_link(world: &World, links: impl Iterator<Item = (HostId, HostId)>) -> Option<RatedLink> {
+    links.map(|(a, b)| (world.env.net.quality(a, b), (a, b))).max().filter(|(quality, _)| *quality > Quality::Sound)
 }
 
 /// What kept or may keep a request, or a call that it caused, from the server that was meant to answer.
@@ -127,6 +136,7 @@ impl<'a> Prober<'a> {
             outcome: packet_word(outcome),
             servers: Vec::new(),
             obstacle: None,
+            poor_link: None,
         };
         if outcome == PacketOutcome::Refused {
             reply.obstacle = Some(Obstacle::Refused(probe.to.1));
@@ -141,7 +151,9 @@ impl<'a> Prober<'a> {
         let Some(container) = world.running_container(by) else { return reply };
         let net = &world.env.net;
         let legs = walk.legs.into_iter().flatten().filter(|(a, b)| a != b);
-        let crosses_dead_link = legs.clone().any(|(a, b)| net.quality(a, b) == Quality::Dead);
+        let poor_link = worst_link(world, legs.clone());
+        // The links of earlier models are passable under total loss.
+        let crosses_dead_link = matches!(poor_link, Some((Quality::Dead, _)));
         let mut links = legs.map(|(a, b)| net.link(a, b)).chain([net.default_link()]);
         // The handshake and the request each take a round trip.
         let transit = links.clone().fold(Duration::ZERO, |sum, link| sum + (link.latency + link.jitter) * 4);
@@ -153,6 +165,7 @@ impl<'a> Prober<'a> {
         } else {
             reply = self.simulate(probe);
         }
+        reply.poor_link = if reply.result == ProbeResult::Failed { None } else { reply.poor_link.max(poor_link) };
         if is_lossy && reply.result == ProbeResult::Served {
             reply.result = ProbeResult::Slow;
         }
@@ -179,6 +192,7 @@ impl<'a> Prober<'a> {
         work::charge(work::PROBE + work::COMPLEX_EVENT * copy.env.kernel.handled());
         let routes = copy.env.asking.traffic.activity.latest.iter().map(|each| each.route);
         let mut links = routes.clone().filter_map(overlay_link);
+        let poor_link = worst_link(world, links.clone());
         let result = if !outcome.is_success() {
             ProbeResult::Failed
         } else if latency > SLOW || links.any(|(a, b)| world.env.net.link(a, b).is_lossy()) {
@@ -188,7 +202,7 @@ impl<'a> Prober<'a> {
         };
         let servers: Vec<_> = routes.filter_map(|route| route.backend).collect();
         self.footprint = self.footprint.take().and_then(|footprint| footprint.with_probe(world, copy, &servers));
-        ProbeReply { result, outcome: outcome.word(), servers, obstacle: obstacle(copy, &outcome) }
+        ProbeReply { result, outcome: outcome.word(), servers, obstacle: obstacle(copy, &outcome), poor_link }
     }
 }
 

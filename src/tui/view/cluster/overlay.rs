@@ -6,6 +6,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::diagram::{ProblemKind, VolumeState, VolumeTag};
+use crate::observe::faults::PoorLinks;
 use crate::observe::topology::side_name;
 use crate::swarm::requests::activity::Counts;
 use crate::swarm::world::Host;
@@ -156,7 +157,7 @@ fn network_faults(cx: &Panel<'_>, theme: Theme, room: u16) -> Option<Spans> {
     let mut ports: Vec<String> = ports.map(|(host, port)| format!("{}:{port}", name(&host))).collect();
     ports.dedup();
     let ports = ports.join(", ");
-    let degraded = net.own_links().filter(|(a, b, _)| a < b).take(MAX_LINKS);
+    let degraded = net.own_links().filter(|(a, b, _)| a < b && !net.is_severed(*a, *b)).take(MAX_LINKS);
     let degraded = degraded.map(|(a, b, _)| format!("{}-{}", name(&a), name(&b))).collect::<Vec<_>>().join(", ");
     let parts = [
         (&sides, t!(cluster_partition, sides)),
@@ -166,7 +167,14 @@ fn network_faults(cx: &Panel<'_>, theme: Theme, room: u16) -> Option<Spans> {
     ];
     let (short, long): (Vec<&str>, Vec<Text>) =
         parts.into_iter().filter(|(list, _)| !list.is_empty()).map(|(list, text)| (list.as_str(), text)).unzip();
-    let text = fitting([cx.words.render(&Text::join(long, "; ")), short.join("; ")], room.saturating_sub(2));
+    let mut fullest = long.clone();
+    let poor = PoorLinks::all(cx.world);
+    if !degraded.is_empty() && !poor.is_empty() {
+        fullest.pop();
+        fullest.extend(poor.iter().take(MAX_LINKS).map(|links| links.description(cx.world)));
+    }
+    let [fullest, long] = [fullest, long].map(|parts| cx.words.render(&Text::join(parts, "; ")));
+    let text = fitting([fullest, long, short.join("; ")], room.saturating_sub(2));
     (!short.is_empty()).then(|| vec![(format!("{} {text}", theme.symbols().wall), StyleRole::Bad)])
 }
 

@@ -5,14 +5,17 @@
 use super::super::super::amount::decimal;
 use super::super::words::Arg;
 use super::super::{ClockChange, Verb};
-use super::{ParseResult, Reader};
+use super::{LabCommand, ParseResult, Reader, parse_with_days};
 use crate::engine::Duration;
 use crate::swarm::world::Clock;
 
 impl Reader<'_> {
-    pub(super) fn clock(&mut self) -> ParseResult<Verb> {
+    pub(super) fn clock(&mut self) -> ParseResult<LabCommand> {
         let host = self.host()?;
-        let arg = self.require("`+DURATION`, `-DURATION` or `drift=Nppm`")?;
+        let arg = self.require("`+DURATION`, `-DURATION`, `drift=Nppm` or `ok`")?;
+        if arg.text == "ok" {
+            return Ok(LabCommand::ClockOk(host));
+        }
         let change = if let Some(value) = arg.text.strip_prefix("drift=") {
             let (sign, number) = match value.strip_prefix('-') {
                 Some(number) => (-1, number),
@@ -32,16 +35,17 @@ impl Reader<'_> {
         } else {
             return Err(self.error(arg.span, format!("expected a clock offset or drift, found `{}`", arg.text)));
         };
-        Ok(Verb::Clock { host, change })
+        Ok(LabCommand::Verb(Verb::Clock { host, change }))
     }
 
     /// Parses a clock offset. A value that overflows a duration is reported as too large rather than malformed.
     fn jump(&self, arg: &Arg) -> ParseResult<Duration> {
-        let hours =
-            arg.text[1..].strip_suffix('h').is_some_and(|n| n.len() > 5 && n.bytes().all(|b| b.is_ascii_digit()));
-        match Duration::parse(&arg.text) {
-            Ok(offset) if offset <= Clock::FURTHEST && -offset <= Clock::FURTHEST => Ok(offset),
-            Err(_) if !hours => self.duration(&arg.text, arg.span, false),
+        let hours = arg.text[1..]
+            .strip_suffix(['h', 'd'])
+            .is_some_and(|n| n.len() > 5 && n.bytes().all(|b| b.is_ascii_digit()));
+        match parse_with_days(&arg.text) {
+            Some(offset) if offset <= Clock::FURTHEST && -offset <= Clock::FURTHEST => Ok(offset),
+            None if !hours => self.duration(&arg.text, arg.span, false),
             _ => {
                 let message = format!("`{}` exceeds the maximum clock offset of 876000h (100 years)", arg.text);
                 Err(self.error(arg.span, message))

@@ -1,0 +1,97 @@
+//! Parses `link`, for one link, for those of a host, and for those between groups.
+
+use super::super::LinkChange;
+use super::{LabCommand, LinkState, ParseResult, Reader, Share, Verb};
+use crate::engine::Duration;
+
+fn is_setting(word: &str) -> bool {
+    word.contains('=') || matches!(word, "up" | "down" | "ok")
+}
+
+impl Reader<'_> {
+    pub(super) fn link(&mut self) -> ParseResult<LabCommand> {
+        let groups = self.link_ends()?;
+        self.no_operators()?;
+        if self.peek() == Some("ok") {
+            self.take();
+            return Ok(LabCommand::Links(groups, LinkChange::Restore));
+        }
+        let hosts = groups.concat();
+        let verb = self.link_settings(hosts[0].clone(), hosts.get(1).cloned().unwrap_or_default())?;
+        if hosts.len() == 2 {
+            return Ok(LabCommand::Verb(verb));
+        }
+        Ok(LabCommand::Links(groups, LinkChange::Set(Box::new(verb))))
+    }
+
+    /// Parses one host, two hosts or groups. A single host is a group of its own.
+    fn link_ends(&mut self) -> ParseResult<Vec<Vec<String>>> {
+        let ends = self.args[self.next..].iter().take_while(|arg| !is_setting(&arg.text));
+        if ends.clone().any(|arg| arg.text.contains('|')) {
+            return self.groups(self.next + ends.count());
+        }
+        self.no_operators()?;
+        let first = self.host()?;
+        // A host may be called `up`, so such a word is a setting only at the end.
+        let is_last = self.next + 1 == self.args.len();
+        if self.peek().is_none_or(|word| word.contains('=') || (is_last && is_setting(word))) {
+            return Ok(vec![vec![first]]);
+        }
+        let second = self.require("a host")?;
+        let second = self.other_host(&first, &second)?;
+        Ok(vec![vec![first], vec![second]])
+    }
+
+    /// Parses `up`, `down`, `flap=2s` or `flap=off`, if one of them is next.
+    fn link_state(&mut self) -> ParseResult<Option<LinkState>> {
+        let Some(arg) = self.args.get(self.next).cloned() else { return Ok(None) };
+        let state = match (arg.text.as_str(), arg.text.strip_prefix("flap=")) {
+            ("up", _) => LinkState::Up,
+            ("down", _) => LinkState::Down,
+            (_, Some("off")) => LinkState::Flaps(None),
+            (_, Some(text)) => {
+                let every = self.duration(text, arg.span, true)?;
+                if every < Duration::from_millis(1) {
+                    return Err(self.error(arg.span, "the flap interval must be at least 1ms"));
+                }
+                LinkState::Flaps(Some(every))
+            }
+            _ => return Ok(None),
+        };
+        self.next += 1;
+        Ok(Some(state))
+    }
+
+    fn link_settings(&mut self, a: String, b: String) -> ParseResult<Verb> {
+        if let Some(state) = self.link_state()? {
+            return Ok(Verb::LinkState { a, b, state });
+        }
+        let (mut latency, mut jitter, mut loss, mut duplicate, mut mtu) = (None, None, None, None, None);
+        let from = self.next;
+        while let Some((key, value, span)) = self.setting(&["latency", "jitter", "loss", "duplicate", "mtu"])? {
+            let share = || {
+                Share::parse(&value).ok_or_else(|| {
+                    self.error(
+                        span,
+                        format!("invalid percentage `{value}`: must be between 0% and 100%, with the % sign"),
+                    )
+                })
+            };
+            match key.as_str() {
+                "latency" => latency = Some(self.duration(&value, span, true)?),
+                "jitter" => jitter = Some(self.duration(&value, span, true)?),
+                "loss" => loss = Some(share()?),
+                "mtu" => {
+                    let bytes = value.parse().ok().filter(|bytes| (576..=9_000).contains(bytes));
+                    let invalid = || self.error(span, format!("invalid MTU `{value}`: must be between 576 and 9000"));
+                    mtu = Some(bytes.ok_or_else(invalid)?);
+                }
+                _ => duplicate = Some(share()?),
+            }
+        }
+        if self.next == from {
+            self.require("a setting (latency, jitter, loss, duplicate, mtu, `down`, `up`, `ok` or `flap=DURATION`)")?;
+        }
+        Ok(Verb::Link { a, b, latency, jitter, loss, duplicate, mtu })
+    }
+}
