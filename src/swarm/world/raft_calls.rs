@@ -58,8 +58,9 @@ impl Host {
             && let Some(next) = queue.waiting.pop_front()
             && let Body::Raft(message) = &next.packet.body
         {
-            let Some(member) = manager.peers.get(message.to) else {
-                // A removed member still gets the messages that were queued for it.
+            let member = if env.net.has_earlier_model() { None } else { manager.peers.get(message.to) };
+            let Some(member) = member else {
+                // A removed member still gets the messages that were queued for it, and earlier models have no queue.
                 env.send_packet(next.packet);
                 continue;
             };

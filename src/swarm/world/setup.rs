@@ -158,6 +158,7 @@ impl World {
             }
         }
         world.env.kernel.advance_to(Time::ZERO);
+        world.set_rules(Rules::CURRENT);
         world
     }
 
@@ -249,6 +250,10 @@ impl World {
         let mut world = Self { env, hosts: Vec::new() };
         world.bootstrap_swarm(spec, &mut hosts);
         world.hosts = hosts;
+        if world.env.net.depends_on_model() {
+            // The swarm counts as established, and stored labs begin with it, so a bad network must not jam its formation.
+            world.set_rules(Rules { links_follow_tcp: false, ..Rules::CURRENT });
+        }
         world.start();
         world
     }

@@ -149,3 +149,17 @@ fn a_request_that_is_being_retransmitted_gets_through_after_the_repair() {
     lab.run("link m1 w1 loss=0%; wait 15s").unwrap();
     lab.check("requests.total == 50 && requests.failed == 0").unwrap();
 }
+
+#[test]
+fn a_cluster_with_a_slow_network_starts_as_a_formed_swarm() {
+    let scenario = r#"
+format = 1
+name = "slow-network"
+duration = "10s"
+cluster = { managers = 3, workers = 2, network.latency = "700ms" }
+step = [{ at = "0s", run = "docker service create -d --name web nginx" }]
+expect = [{ at = "9s", check = '"web" in services && nodes.all(n, n.status == "ready")' }]
+"#;
+    let result = SeedResult::of(&parse_scenario(scenario), 1);
+    assert!(result.faults.is_empty(), "{:?}", result.faults);
+}

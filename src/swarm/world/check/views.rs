@@ -133,7 +133,7 @@ mod tests {
     use super::*;
     use crate::engine::Time;
     use crate::session::Session;
-    use crate::swarm::networkdb::gossip::Fidelity;
+    use crate::swarm::networkdb::gossip::plane::Fidelity;
     use crate::swarm::world::WorldConfig;
 
     /// The invariant that breaks after `fault` and a scale-up. The bug is that w1 misses the new tasks' records.
