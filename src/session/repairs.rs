@@ -87,15 +87,16 @@ impl Session {
         }
     }
 
-    /// Restores the cut links of these hosts, or of all, and names the faults that remain.
+    /// Restores the cut links of these hosts, or of all, and names their faults that remain.
     pub(super) fn heal(&mut self, id: TerminalId, names: &[String], text: &str) -> Result<Option<Text>, Text> {
         let hosts = self.hosts(names)?;
         let cuts = self.world.env.net.cuts();
         let is_cut = cuts.iter().any(|(from, to)| hosts.is_empty() || hosts.contains(from) || hosts.contains(to));
-        let fault = if is_cut && hosts.is_empty() { Fault::Heal } else { Fault::HealHosts(hosts) };
+        let fault = if is_cut && hosts.is_empty() { Fault::Heal } else { Fault::HealHosts(hosts.clone()) };
         self.inject(id, fault, text)?;
         let mut lines = Vec::new();
-        let remaining = faults::in_force(&self.world);
+        let mut remaining = faults::in_force(&self.world);
+        remaining.retain(|fault| hosts.is_empty() || hosts.iter().any(|host| fault.hosts.contains(host)));
         if !is_cut && !names.is_empty() {
             lines.push(t!(verb_nothing_to_heal_for, hosts = names.join(", ")));
         } else if !is_cut && remaining.is_empty() {

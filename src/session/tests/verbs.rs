@@ -63,7 +63,7 @@ fn invalid_verbs_fail_and_no_ops_are_reported() {
         assert_eq!(lab.run(line), (String::new(), format!("swarmlab: {text}\n"), 1), "{line}");
     }
     assert_eq!(lab.session.marks().len(), 1);
-    assert_eq!(lab.out("unblock w2"), "");
+    assert_eq!(lab.out("unblock w2; resume w1"), "");
     for (line, text) in [
         ("unblock", "Nothing to unblock: no ports are blocked.\n"),
         ("heal", "Nothing to heal: all links are up.\n"),
@@ -83,7 +83,7 @@ fn heal_names_the_repair_of_a_link_that_loses_every_packet() {
     let sound = lab.out("heal");
     let advice = lab.out("link w1 m1 loss=100%; heal");
     assert!(!lab.out("heal w2").contains('`'));
-    lab.out(advice.rsplit('`').nth(1).unwrap());
+    lab.out(advice.trim_end().rsplit("   ").next().unwrap());
     assert_eq!(lab.out("heal"), sound);
 }
 
