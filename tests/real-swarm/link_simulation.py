@@ -95,7 +95,8 @@ def run_scenario(binary: Path, text: str, seed: int) -> tuple[str, list[Event]]:
     if done.returncode:
         raise SimulatorError(f"seed {seed}: the run failed\n{done.stderr}")
     log = "".join(line["text"] + "\n" for line in report["story"])
-    log = re.sub(r"(?m)^ +", "", log)
+    # A deeper indentation continues a row of a loop's report.
+    log = re.sub(r"(?m)^ {1,10}(?! )", "", log)
     return log, [json.loads(line) for line in lines]
 
 

@@ -18,7 +18,7 @@ TIES = ("natural", "shuffled")
 # The report of a loop appears when the loop ends, which may be amid the output of any command.
 LOOP_REPORT = re.compile(
     r"\[(?P<job>\d+)\] Done: load .*\n(?P<sent>\d+) requests?, \d+ succeeded, (?P<failed>\d+) failed\n"
-    r"(?:(?:Latency:|Backends:|Failures:|Run `why request) .*\n)*"
+    r"(?:(?:Latency:|Backends:|Failures:|Run `why request| {10}) .*\n)*"
 )
 # The longest time from the end of a loop to the result of its last request.
 LAST_REQUEST_MS = 30_000
@@ -39,8 +39,9 @@ class LoopRun:
     def finish(self, report: re.Match[str]) -> None:
         kinds: Counter[str] = Counter()
         last_ms = 0
-        for end, counts in re.findall(r"^Failures: +from .* to (.*?): (.*)", report[0], re.MULTILINE):
-            kinds.update({kind: int(count) for count, kind in re.findall(r"(\d+) ([a-z ]+)", counts)})
+        unwrapped = re.sub(r"\n +", " ", report[0])
+        for end, counts in re.findall(r"^Failures: .*?from .*? to (.*?): (.*)", unwrapped, re.MULTILINE):
+            kinds.update({kind: int(count) for count, kind in re.findall(r"(\d+) ([a-z ]*[a-z])", counts)})
             end_ms = sum(float(amount) * UNITS_MS[unit] for amount, unit in re.findall(r"([\d.]+)(ms|h|m|s)", end))
             last_ms = max(last_ms, round(end_ms) - self.start_ms)
         if int(report["sent"]) != self.loop.requests or int(report["failed"]) != kinds.total():

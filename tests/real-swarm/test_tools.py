@@ -187,6 +187,16 @@ class Traffic(unittest.TestCase):
         report = LOOP_REPORT.match("[1] Done: load x\n50 requests, 40 succeeded, 10 failed\n")
         self.assertRaises(SimulatorError, LoopRun(LOOP, 0).finish, report)
 
+    def test_a_report_may_sum_up_its_periods_and_wrap_its_rows(self):
+        report = LOOP_REPORT.fullmatch(
+            "[1] Done: load w1\n50 requests, 41 succeeded, 9 failed\n"
+            "Backends:  web.1 on m1: 20\n           web.2 on w1: 21\n"
+            "Failures:  3 periods from 1.000s to 8.000s:\n           2 no route, 3 refused\n           4 timeout\n"
+        )
+        loop = LoopRun(LOOP, 0)
+        loop.finish(report)
+        self.assertEqual(loop.failures, Failures(Counter({"no route": 2, "refused": 3, "timeout": 4}), 8000))
+
     def test_recorded_results_account_for_every_request(self):
         runs = [["refused", 2], ["ok", 8], ["refused", 1], ["ok", 39]]
         self.assertEqual(parse_results(LOOP, runs), Failures(Counter(refused=3), 2000))
