@@ -164,7 +164,7 @@ fn a_short_screen_reaches_the_end_of_the_help_and_counts_hidden_entries() {
 
     let mut lab = swarm();
     lab.act(swarmlab::tui::keymap::Action::Faults);
-    shows(&mut lab, (40, 12), &["10 more"]);
+    shows(&mut lab, (40, 12), &["13 more"]);
 }
 
 #[test]
