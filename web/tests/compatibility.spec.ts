@@ -170,10 +170,11 @@ test("the labs of 71a8730 are listed, and its continued lab keeps its prompt", a
   await restoreStorage(page, "71a8730");
   const labs = page.locator("#saved a");
   await expect(labs).toHaveCount(4);
-  for (const score of ["54 of 54", "34 of 54", "0 of 10"]) {
-    await expect(labs.filter({ hasText: score })).toHaveCount(1);
+  // An open attempt without points shows no score.
+  for (const result of ["54 of 54", "34 of 54", /Notes that survive.*In progress$/]) {
+    await expect(labs.filter({ hasText: result })).toHaveCount(1);
   }
-  await labs.filter({ hasNotText: /\d+ of \d+/ }).click();
+  await labs.filter({ hasNotText: /\d+ of \d+|In progress/ }).click();
   await click(page, "Pause");
   await paused(page);
   await expectContinuedPrompt(page);
