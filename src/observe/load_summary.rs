@@ -17,7 +17,8 @@ const MAX_ROWS: usize = 2;
 
 /// Request counts, latency percentiles, backends and periods of failure.
 pub(crate) fn load_text(world: &World, load: &Load, offers_why: bool) -> Text {
-    let (served, failed) = (load.served(), load.failed());
+    let served = load.served();
+    let failed = load.failed();
     // Scripts extract these counts by position, so they must stay the first, third and fifth word.
     let mut lines = vec![t!(load_summary, total = served + failed, served, failed)];
     if served > 0 {

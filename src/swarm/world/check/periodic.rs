@@ -81,7 +81,7 @@ impl World {
         let now = host.clock.monotonic(self.env.kernel.now());
         // A host that was paused recently has not caught up yet.
         let caught_up = !host.is_paused() && self.env.kernel.now() - host.resumed_at >= QUIET_PERIOD;
-        let leader = manager.leader.as_ref().filter(|_| caught_up);
+        let leader = if caught_up { manager.leader.as_ref() } else { None };
         let idle_violation = leader.and_then(|leader| leader.broken_at_rest(&state, &self.env.ids, now));
         self.env.check_whole(&state);
         self.env.check_found(idle_violation);
