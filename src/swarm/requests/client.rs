@@ -60,6 +60,8 @@ pub(crate) trait Network {
     /// A source of random numbers for the program that started here at `started`.
     fn random(&self, purpose: &'static str, started: Time) -> Key;
     fn in_container(&self) -> bool;
+    /// Whether the program uses glibc rather than musl.
+    fn has_glibc(&self) -> bool;
     /// Whether a container would send to this address over the Internet.
     fn is_external(&self, address: Ipv4Addr) -> bool;
     fn reaches_internet(&self) -> bool;

@@ -132,7 +132,8 @@ fn getent(client: &Client<'_>, args: &[&str]) -> CommandOutput {
     match args {
         ["hosts" | "ahosts" | "ahostsv4", name] => match client.resolve(name) {
             Answer::Addresses(addresses) => {
-                let listed = if args[0] == "hosts" { &addresses[..1] } else { &addresses[..] };
+                let prints_one = args[0] == "hosts" && !client.network.has_glibc();
+                let listed = if prints_one { &addresses[..1] } else { &addresses[..] };
                 CommandOutput::success(
                     listed.iter().map(|address| format!("{address:<15} {name}\n")).collect::<String>(),
                 )

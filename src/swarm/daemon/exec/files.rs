@@ -284,9 +284,7 @@ impl<'a> Files<'a> {
             || container.mounts.iter().any(|mount| is_affected(&mount.target))
             || container.files.iter().any(|file| is_affected(&file.path));
         if mounted {
-            // The text is glibc's or musl's.
-            let has_glibc = matches!(&*container.contents.base, "busybox" | "debian" | "buildpack");
-            return Err(if has_glibc { "Device or resource busy" } else { "Resource busy" }.into());
+            return Err(if container.has_glibc() { "Device or resource busy" } else { "Resource busy" }.into());
         }
         self.used = None;
         self.change(Change::Remove(path.to_owned()))?;

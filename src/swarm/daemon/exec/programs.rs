@@ -47,6 +47,11 @@ impl ProgramLookup {
 }
 
 impl Container {
+    /// Whether its C library is glibc rather than musl.
+    pub(crate) fn has_glibc(&self) -> bool {
+        matches!(&*self.contents.base, "busybox" | "debian" | "buildpack")
+    }
+
     /// Looks for a program by name or path. A relative path matches in any directory; the shell then resolves it exactly.
     pub(crate) fn find_program(&self, layer: &Tree, disk: &HostFileSystem, name: &str) -> ProgramLookup {
         let in_image = match ProgramLookup::in_image(&self.behaviour, &self.contents, name) {

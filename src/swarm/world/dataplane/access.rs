@@ -48,6 +48,10 @@ impl Network for NetworkAccess<'_> {
         matches!(self.source, RequestSource::Container(_))
     }
 
+    fn has_glibc(&self) -> bool {
+        self.container().is_none_or(|(_, container)| container.has_glibc())
+    }
+
     fn is_external(&self, address: Ipv4Addr) -> bool {
         let Some(interfaces) = self.interfaces() else { return false };
         let local =
