@@ -20,10 +20,12 @@ function verdicts({ side, swarm, managers, majority }: Group, cluster: Diagram) 
   const total = cluster.swarms[swarm ?? -1]?.quorum?.total;
   const name = cluster.sides[side]?.name ?? "";
   if (!total) return [t("side_name", { name }), name];
-  if (!managers) return [t("side_no_manager"), `0/${total}`];
+  if (!managers) return [`${name} · ${t("side_no_manager")}`, `${name} 0/${total}`, name];
   const verdict = t(majority ? "side_majority" : "side_minority");
   const count = t("side_managers", { managers, total });
-  return [`${verdict}: ${count}`, `${verdict}: ${managers}/${total}`, verdict, `${managers}/${total}`];
+  const share = `${managers}/${total}`;
+  const named = [`${verdict}: ${count}`, `${verdict}: ${share}`, verdict].map((title) => `${name} · ${title}`);
+  return [...named, `${name} ${share}`, share];
 }
 
 /** The outline and the title of each swarm and of each side of a partition. */
