@@ -38,6 +38,9 @@ pub struct Cli {
     /// Use a line-based interface, for screen readers and pipes.
     #[arg(long)]
     pub plain: bool,
+    /// Start a new lab, and keep it saved in this file. `play F --record F` continues it.
+    #[arg(long, value_name = "F")]
+    pub record: Option<PathBuf>,
     #[command(flatten)]
     pub project: ProjectArgs,
 }
@@ -402,6 +405,9 @@ pub struct PlayArgs {
     /// Give the lab its folder at PATH (default: /vagrant), with the files that have changed since; can be repeated.
     #[arg(long, value_name = "DIR[:PATH]", value_parser = Share::parse, conflicts_with = "list")]
     pub share: Vec<Share>,
+    /// Accept a --share folder that has no file in common with the lab's earlier one.
+    #[arg(long, requires = "share")]
+    pub replace_share: bool,
     /// Use a line-based interface, for screen readers and pipes.
     #[arg(long)]
     pub plain: bool,

@@ -150,6 +150,10 @@ fn dispatch(cli: Cli) -> u8 {
             errln!("swarmlab: --hosts and --share go after `shell` or `serve`, or are used without a command");
             2
         }
+        Some(_) if cli.record.is_some() => {
+            errln!("swarmlab: --record goes after the command's name, or is used without a command");
+            2
+        }
         Some(Command::Run(args)) => run::run(&args),
         Some(Command::Sweep(args)) => sweep::sweep(&args),
         Some(Command::Drill(args)) => drill::drill(&args),
@@ -177,7 +181,9 @@ fn dispatch(cli: Cli) -> u8 {
         Some(Command::Check { paths }) => check::check(&paths),
         Some(Command::Play(args)) => play::play(&args),
         Some(Command::Shot(args)) => shot::shot(&args),
-        None if cli.plain || cli.project.is_given() => play::sandbox(&cli.project.into(), cli.plain),
+        None if cli.plain || cli.project.is_given() || cli.record.is_some() => {
+            play::sandbox(&cli.project.into(), cli.plain, cli.record.as_deref())
+        }
         None if screen::is_available() => menu::welcome(),
         None => {
             let _ = crate::args::command(help_width()).print_help();

@@ -285,7 +285,12 @@ impl Condition {
 
     /// Whether all required clauses hold, ignoring those that require a command for which `ignore` returns true.
     pub fn holds_without(&self, view: &dyn View, ignore: &dyn Fn(&str) -> bool) -> bool {
-        lack::holds_without(&self.tree, view, ignore)
+        lack::holds_without(&self.tree, view, ignore, true)
+    }
+
+    /// Like [`Self::holds_without`], but overlooks a command that is taken from a list, as models before 1.10 did.
+    pub(crate) fn holds_without_literal(&self, view: &dyn View, ignore: &dyn Fn(&str) -> bool) -> bool {
+        lack::holds_without(&self.tree, view, ignore, false)
     }
 }
 

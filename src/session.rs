@@ -72,12 +72,13 @@ pub use interpreter::editor::{EditRequest, FileCheck, MAX_EDIT_BYTES};
 pub(crate) use interpreter::host_programs;
 pub use pace::Pace;
 pub use prompt::{Prompt, greeting, localized_greeting};
-pub(crate) use read_only::is_read_only_program;
 pub use read_only::{is_immediate, is_known_line, is_read_only_line};
+pub(crate) use read_only::{is_read_only_program, lets_time_pass};
 pub(crate) use reboot::REBOOT_OUTAGE;
 pub use recording::{
     Entry, Input, MAX_RECORDING_BYTES, MODEL, Mark, Moment, RECORDING_HEAD, Recording, RecordingError,
 };
+pub(crate) use replay::Observed;
 pub(crate) use replay::pacer::Pacer;
 pub use replay::{ReplayError, Replayed};
 pub(crate) use reverted::HostFiles;

@@ -58,6 +58,7 @@ editor_help =
 
 pager_position = { $first }-{ $last } of { $total }
 pager_keys = PgDn: more  /TEXT: search  Enter: close
+pager_keys_detour = Up, Down, End: scroll
 pager_keys_lesson = PgDn: more  /TEXT: search
 pager_keys_found = PgDn: more  / Enter: next match
 pager_keys_short = PgDn  /TEXT

@@ -23,6 +23,10 @@ folder_put_merged = `put` merges folders, so { $folder } still has: { $files }
 refresh_changed = updated in { $folder }: { $files }
 refresh_added = added to { $folder }: { $files }
 refresh_removed = removed from { $folder }: { $files }
+refresh_other_project = this folder has none of the files that the lab has in { $folder }: { $files }
+    Nothing was changed. Name the project's folder instead. To replace those files
+    with this folder's, add --replace-share; the recording then holds both for good.
+refresh_removed_stay = removed files stay in the recording, because the lab's past needs them
 refresh_conflict = { $path } was also changed in the lab; the lab's version is now { $backup }
 refresh_conflict_appended = { $path } was also changed in the lab; the lines that the lab appended are now in { $backup }
 refresh_lost_copies = these copies cannot be read, because the recording left out their original and it has since changed: { $files }

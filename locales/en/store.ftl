@@ -11,7 +11,7 @@ store_still_running = `{ $line }` was running when this session was saved, and c
 ## Saving
 
 store_other_window = Another window has changed this work. Both versions are kept, and `--list` shows them.
-store_keeps_better = { $file } keeps your better result ({ $points } of { $most } points) until this version equals it.
+store_keeps_better = { $file } keeps your better result ({ $result }) until this version equals it.
 store_write_failed = write failed: { $error }
 store_cannot_write = { $error }, while writing { $file }
 store_holds_better = holds a better result ({ $points } of { $most } points) and was not replaced; choose another name
@@ -55,6 +55,8 @@ store_complete_export =
 store_result_passed = passed, { $points } of { $most }
 store_result_failed = not passed, { $points } of { $most }
 store_result_open = in progress, { $points } of { $most }
+store_points = { $points } of { $most } points
+store_with_trials = { $result }; { $passed } of { $total } trials passed
 store_age_now = just now
 store_age_minutes = { $minutes } min ago
 store_age_hours = { $hours } h ago
@@ -95,7 +97,7 @@ play_changes_elsewhere = Your changes are not in { $file }. They are saved in { 
 play_changes_not_recorded =
     Your changes are in the data folder, and not in { $file }.
     To add them to that file, run this before you start another lab:
-      swarmlab play { $saved } --record { $file }
+      swarmlab play { $saved } --record { $file }{ $shares }
 play_displaced =
     This was a new lab. To continue the earlier one instead, run:
-      swarmlab play { $backup } --record { $file }
+      swarmlab play { $backup } --record { $file }{ $shares }

@@ -52,6 +52,7 @@ editor_help =
 
 pager_position = { $first }-{ $last } из { $total }
 pager_keys = PgDn: дальше  /ТЕКСТ: поиск  Enter: закрыть
+pager_keys_detour = Up, Down, End: листать
 pager_keys_lesson = PgDn: дальше  /ТЕКСТ: поиск
 pager_keys_found = PgDn: дальше  / Enter: найти далее
 pager_keys_short = PgDn  /ТЕКСТ

@@ -11,7 +11,7 @@ store_still_running = Команда `{ $line }` выполнялась, ког�
 ## Saving
 
 store_other_window = Эту работу изменили в другом окне. Сохранены обе версии; они есть в выводе `--list`.
-store_keeps_better = В файле { $file } остаётся ваш лучший результат (баллы: { $points } из { $most }), пока эта версия его не повторит.
+store_keeps_better = В файле { $file } остаётся ваш лучший результат ({ $result }), пока эта версия его не повторит.
 store_write_failed = ошибка записи: { $error }
 store_cannot_write = { $error } при записи файла { $file }
 store_holds_better = содержит лучший результат (баллы: { $points } из { $most }) и не заменён; выберите другое имя
@@ -55,6 +55,8 @@ store_complete_export =
 store_result_passed = зачтено, { $points } из { $most }
 store_result_failed = не зачтено, { $points } из { $most }
 store_result_open = начато, { $points } из { $most }
+store_points = баллы: { $points } из { $most }
+store_with_trials = { $result }; пройдено испытаний: { $passed } из { $total }
 store_age_now = только что
 store_age_minutes = { $minutes } мин назад
 store_age_hours = { $hours } ч назад
@@ -95,7 +97,7 @@ play_changes_elsewhere = Ваших изменений нет в { $file }. Он
 play_changes_not_recorded =
     Ваши изменения сохранены в папке данных, а не в { $file }.
     Чтобы добавить их в этот файл, выполните до запуска другой лаборатории:
-      swarmlab play { $saved } --record { $file }
+      swarmlab play { $saved } --record { $file }{ $shares }
 play_displaced =
     Это была новая лаборатория. Чтобы продолжить прежнюю, выполните:
-      swarmlab play { $backup } --record { $file }
+      swarmlab play { $backup } --record { $file }{ $shares }

@@ -16,18 +16,19 @@ use crate::tui::Lab;
 use std::path::Path;
 
 /// Runs a new lab, in line mode if `plain` is set or the terminal cannot show the UI.
-pub fn sandbox(args: &ClusterArgs, plain: bool) -> u8 {
+pub fn sandbox(args: &ClusterArgs, plain: bool, record: Option<&Path>) -> u8 {
     let started = args.world_config().and_then(|config| project::start(&config, &args.project.share));
     let Ok((session, notes)) = started.map_err(|problem| errln!("{problem}")) else { return 2 };
     let timeline = Timeline::new(session);
+    let Some(mut saver) = Saver::new_lab().with_shares(&args.project.share).recording_to(record) else { return 2 };
     if plain || !screen::is_available() {
         project::print_notes(&notes);
-        return shell::plain(timeline, &mut Saver::new_lab());
+        return shell::plain(timeline, &mut saver);
     }
     let Some(config) = screen::config(locale(None)) else { return 2 };
     let Some(terminal) = screen::open() else { return 2 };
     let prepare = |lab: &mut Lab| notes.iter().for_each(|note| lab.print_notice(note));
-    screen::run(terminal, timeline, config, &mut Saver::new_lab(), None, prepare).0
+    screen::run(terminal, timeline, config, &mut saver, None, prepare).0
 }
 
 /// Opens a scenario or recording in the terminal UI.
@@ -66,7 +67,9 @@ fn play_in(args: &PlayArgs, locale: Locale) -> u8 {
         return 2;
     }
     let opened = timeline.recording();
-    let Ok(notes) = project::resume(&mut timeline, path, &args.share).map_err(|problem| errln!("{problem}")) else {
+    let Ok(notes) =
+        project::resume(&mut timeline, path, &args.share, args.replace_share).map_err(|problem| errln!("{problem}"))
+    else {
         return 2;
     };
     // Line mode leaves a lesson out, so what is typed there does not continue the attempt.
@@ -75,7 +78,9 @@ fn play_in(args: &PlayArgs, locale: Locale) -> u8 {
         _ => (saving::store(None).open_file_as_lab(path), None),
     };
     autosave.reopen(&mut timeline, presenter);
-    let Some(mut saver) = Saver::from(autosave).recording_to(args.record.as_deref()) else { return 2 };
+    let Some(mut saver) = Saver::from(autosave).with_shares(&args.share).recording_to(args.record.as_deref()) else {
+        return 2;
+    };
     saver.set_origin(path, opened);
     if !go_to(&mut timeline, args.at) {
         return 2;

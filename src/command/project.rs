@@ -58,11 +58,15 @@ pub fn start(config: &WorldConfig, shares: &[Share]) -> Result<(Session, Vec<Tex
 }
 
 /// Brings the folders of the lab that was opened from `file` up to date. Returns notes, which name what has changed.
-pub fn resume(timeline: &mut Timeline, file: &Path, shares: &[Share]) -> Result<Vec<Text>, String> {
+/// A folder that looks like another project is refused, unless `may_replace` is set.
+pub fn resume(timeline: &mut Timeline, file: &Path, shares: &[Share], may_replace: bool) -> Result<Vec<Text>, String> {
     let (imports, mut notes) = read(shares)?;
     let mut recording = timeline.recording();
     let mut has_new_content = false;
     for Import { share, packed } in &imports {
+        if !may_replace && let Some(refusal) = timeline.present().other_project(&share.path, packed) {
+            return Err(failure(share, refusal.render(super::locale(None))));
+        }
         let mut names = timeline.present().supply_unread(&mut recording, &share.path, packed);
         has_new_content |= !names.is_empty();
         // A digest would let others guess an unread password, so only its date can tell that such a file has changed.

@@ -2,13 +2,14 @@
 
 use super::input::real_path;
 use super::{lesson, output};
+use crate::args::Share;
 use crate::i18n::{Locale, Text};
 use crate::lesson::LessonPresenter;
 use crate::lesson::grade::Score;
 use crate::lesson::progress::Progress;
 use crate::scenario::sweep::digest;
 use crate::session::path::{create_lessons_folder, is_stream};
-use crate::session::{Recording, Session};
+use crate::session::{Recording, Session, VAGRANT_FOLDER};
 use crate::store::{Autosave, Backend, DataFolder, Files, Listing, RealDisk, Store};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -96,6 +97,8 @@ pub struct Saver {
     failure: Option<Text>,
     /// The file that `play` has opened, and its state then.
     origin: Option<(PathBuf, Recording)>,
+    /// The `--share` options that a command needs to continue the lab, each after a space.
+    shares: String,
 }
 
 impl From<Autosave> for Saver {
@@ -123,6 +126,17 @@ impl Saver {
         Some(self)
     }
 
+    pub fn with_shares(mut self, shares: &[Share]) -> Self {
+        for Share { local, path } in shares {
+            let mut value = local.display().to_string();
+            if path != VAGRANT_FOLDER {
+                value += &format!(":{path}");
+            }
+            self.shares += &format!(" --share {}", output::shell_word(&value));
+        }
+        self
+    }
+
     /// Notes the file that the lab was opened from, so that the user learns of changes that do not reach it.
     pub fn set_origin(&mut self, path: &Path, opened: Recording) {
         self.origin = Some((path.to_owned(), opened));
@@ -131,8 +145,10 @@ impl Saver {
     /// Says how to go on with work that is not in the file which the user has named.
     fn continuation_hint(&self, session: &Session) -> Option<Text> {
         match (&self.origin, &self.on_exit) {
-            (Some((path, opened)), OnExit::Nothing) => self.autosave.changes_elsewhere(session, path, opened),
-            (None, OnExit::Create) => self.autosave.displaced_lab(),
+            (Some((path, opened)), OnExit::Nothing) => {
+                self.autosave.changes_elsewhere(session, path, opened, &self.shares)
+            }
+            (None, OnExit::Create) => self.autosave.displaced_lab(&self.shares),
             _ => None,
         }
     }
@@ -185,8 +201,13 @@ impl Saver {
             self.autosave.create_file();
         }
         self.autosave.checkpoint(session, presenter);
-        let notices = self.autosave.take_notices().into_iter().map(|notice| notice.text());
-        let remarks = notices.chain(self.autosave.entry_warning(session)).chain(self.autosave.closing_remarks());
+        let mut notices = Vec::from_iter(self.autosave.take_notices().into_iter().map(|notice| notice.text()));
+        // A file that is written on exit gets its warning then.
+        if !matches!(self.on_exit, OnExit::Write(_)) || self.autosave.file().is_none() {
+            let warning = self.autosave.confidentiality_warning(session);
+            notices.extend(warning.filter(|warning| !notices.contains(warning)));
+        }
+        let remarks = notices.into_iter().chain(self.autosave.closing_remarks());
         let remarks = remarks.chain(self.continuation_hint(session));
         remarks.for_each(|remark| errln!("swarmlab: {}", remark.render(locale)));
         match &self.on_exit {

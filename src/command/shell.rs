@@ -47,7 +47,9 @@ pub fn shell(args: &ShellArgs) -> u8 {
     let timeline = Timeline::new(session);
     let interactive = script.is_none() && std::io::stdin().is_terminal();
     let saver = if interactive { Saver::new_lab() } else { Saver::default() };
-    let Some(mut saver) = saver.recording_to(args.record.as_deref()) else { return 2 };
+    let Some(mut saver) = saver.with_shares(&args.cluster.project.share).recording_to(args.record.as_deref()) else {
+        return 2;
+    };
     let mut frontend = ShellFrontend::new(timeline, interactive, &mut saver);
     // A script's output must not depend on the system locale.
     if interactive || std::env::var_os("SWARMLAB_LANG").is_some_and(|name| !name.is_empty()) {
@@ -371,6 +373,9 @@ impl<'a> ShellFrontend<'a> {
             Ok(EnterOutcome::Asks) => {
                 if self.confirm_fork() {
                     outln!("The previous timeline is saved as {}", self.timeline.fork_at(self.terminal).kept);
+                    if let Some(notice) = self.timeline.reverted_files(self.terminal) {
+                        outln!("{}", notice.render(self.timeline.locale()));
+                    }
                     self.show_output();
                     return self.enter(text);
                 }

@@ -3,7 +3,7 @@
 use super::translated::Translations;
 use super::{Claim, Entry, Follower, Guide, Lesson, LessonText, Restored, Sources, revision, text};
 use crate::i18n::Locale;
-use crate::session::{Input, Recording, Timeline};
+use crate::session::{Input, Observed, Recording, Timeline};
 use std::sync::Arc;
 
 /// A lesson that is ready for the student's next input.
@@ -51,7 +51,9 @@ impl Attempt {
             Arc::make_mut(&mut recording.inputs).truncate(last);
         }
         let mut follower = Follower::new(lesson.clone(), Claim::of(&recording)?.0);
-        let (timeline, _) = Timeline::replay_and(&recording, |session| follower.follow(session)).ok()?;
+        let (timeline, _) =
+            Timeline::replay_observing(&recording, Observed::StepsAndPauses, |session| follower.follow(session))
+                .ok()?;
         let guide = Guide::resume(follower, &timeline)?;
         Some(Self { timeline, guide, remarks: restored.remarks(locale) })
     }

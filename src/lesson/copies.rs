@@ -1,13 +1,14 @@
 //! Evaluates the trials of a check: the parts that call `after`, which run commands on copies of the cluster.
 
 mod account;
+mod history;
 
 pub(super) use account::task_problems;
+pub(super) use history::{FailedTrials, TrialHistory};
 
 use super::Step;
 use super::evaluation::StepView;
 use super::own_swarm::OwnSwarms;
-use crate::engine::work;
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::why::diagnosis::{Abort, Sandbox};
@@ -15,9 +16,8 @@ use crate::predicate::{Condition, Verdict};
 use crate::session::shell::{check_syntax, lab_command, parse_script};
 use crate::session::{CompletedCommand, Session};
 use std::cell::RefCell;
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 /// Maximum number of events on one copy.
 const MAX_EVENTS: u64 = 500_000;
@@ -33,30 +33,6 @@ pub(super) enum Trials {
     /// whereas the end of the stability period may fall between two events.
     Due(Arc<Session>),
     Failed(Arc<FailedTrials>),
-}
-
-/// The trials of one state, of which one has failed. That decides the check, so the others run only for a reader.
-#[derive(Debug)]
-pub(super) struct FailedTrials {
-    step: Arc<Step>,
-    start: Arc<Session>,
-    own: Arc<OwnSwarms>,
-    origin: Arc<Session>,
-    /// The results that the verdict needed.
-    known: Vec<TrialResult>,
-    all: OnceLock<Vec<TrialResult>>,
-}
-
-impl FailedTrials {
-    fn run_all(&self) -> Vec<TrialResult> {
-        let copies = Copies::of(self.origin.clone());
-        let mut results = Vec::new();
-        for trial in Trial::all(&self.step) {
-            let known = self.known.iter().find(|known| known.number == trial.number).cloned();
-            results.push(known.unwrap_or_else(|| copies.judge(&trial, &self.start, &self.own)));
-        }
-        results
-    }
 }
 
 impl Step {
@@ -163,38 +139,26 @@ impl Trials {
     }
 
     /// Runs the trials if they are due, and returns whether they have passed. `start` is the start of the step.
-    ///
-    /// `suspects` are the places of the trials that have failed in this step, the latest last. They are the most likely
-    /// to fail again, so they run first.
     pub(super) fn pass(
         &mut self,
         step: &Arc<Step>,
         start: &Arc<Session>,
         own: &Arc<OwnSwarms>,
-        suspects: &mut Vec<usize>,
+        history: &mut TrialHistory,
     ) -> bool {
         let Self::Due(state) = self else { return matches!(self, Self::Passed) };
         let mut origin = state.unattended_copy(false);
         origin.run(state.world().now() + step.stable, |_| true);
         let copies = Copies::of(Arc::new(origin));
-        let mut trials = Trial::all(step);
-        trials.sort_by_key(|trial| Reverse(suspects.iter().position(|suspect| *suspect == trial.place)));
         let mut known = Vec::new();
-        for trial in trials {
+        for trial in history.likely_failures_first(step) {
             let result = copies.judge(&trial, start, own);
             let has_failed = result.failure.is_some();
             known.push(result);
             if has_failed {
-                suspects.retain(|suspect| *suspect != trial.place);
-                suspects.push(trial.place);
-                *self = Self::Failed(Arc::new(FailedTrials {
-                    step: step.clone(),
-                    start: start.clone(),
-                    own: own.clone(),
-                    origin: copies.origin,
-                    known,
-                    all: OnceLock::new(),
-                }));
+                let run = Arc::new(FailedTrials::new(step, start, own, state, copies.origin, known));
+                history.add(run.clone(), trial.place);
+                *self = Self::Failed(run);
                 return false;
             }
         }
@@ -202,10 +166,10 @@ impl Trials {
         true
     }
 
-    /// If a trial has failed, all of them in the order of the check. The first call runs those that the verdict did not need.
+    /// If a trial has failed, all of them in the order of the check.
     pub(super) fn results(&self) -> &[TrialResult] {
         match self {
-            Self::Failed(trials) => trials.all.get_or_init(|| work::uncounted(|| trials.run_all())),
+            Self::Failed(trials) => trials.results(),
             _ => &[],
         }
     }

@@ -5,7 +5,7 @@
 //! not complete a step.
 
 use super::Step;
-use super::copies::{Copies, Failure, Trials, changes_cluster};
+use super::copies::{Copies, Failure, TrialHistory, Trials, changes_cluster};
 use super::keep::{Inventory, Keep, Loss};
 use super::own_swarm::{OwnSwarms, OwnView};
 use crate::engine::Time;
@@ -186,8 +186,7 @@ pub struct StepEvaluator {
     /// The check without its trials.
     check: Watcher,
     trials: Trials,
-    /// See [`Trials::pass`].
-    suspects: Vec<usize>,
+    pub(super) history: TrialHistory,
     /// Number of finished commands processed.
     commands_seen: usize,
     /// The indices of the commands that finished while the rest of the check held.
@@ -223,7 +222,7 @@ impl StepEvaluator {
             missed_why: false,
             check: Watcher::new(step.check.without_trials()),
             trials: Trials::of(&step),
-            suspects: Vec::new(),
+            history: TrialHistory::default(),
             commands_seen: session.done(),
             counted: BTreeSet::new(),
             holds_since: None,
@@ -360,10 +359,10 @@ impl StepEvaluator {
         }
         let held = |since: Option<Time>, stable| since.is_some_and(|since| now >= since && now - since >= stable);
         let was_stable = held(self.holds_since, self.step.stable) && self.holds_since.is_some_and(|since| since < now);
-        let was_stable = was_stable && self.trials.pass(&self.step, &start, &own, &mut self.suspects);
+        let was_stable = was_stable && self.trials.pass(&self.step, &start, &own, &mut self.history);
         let finished = session.done_since(self.commands_seen);
         if session.done() > self.commands_seen {
-            if self.check.condition().holds_without(&view, &is_read_only) {
+            if self.holds_without_queries(&view) {
                 self.counted.extend(self.commands_seen..session.done());
             }
             self.missed_why |= self.fails_only_on_why(&view);
@@ -385,7 +384,7 @@ impl StepEvaluator {
         self.holds_since = if holds { self.holds_since.or(Some(now)) } else { None };
         self.find_violation(session, &view);
         let is_stable =
-            held(self.holds_since, self.step.stable) && self.trials.pass(&self.step, &start, &own, &mut self.suspects);
+            held(self.holds_since, self.step.stable) && self.trials.pass(&self.step, &start, &own, &mut self.history);
         if (was_stable || is_stable) && self.violation.is_none() {
             if self.is_attached(session) {
                 (self.was_held, self.holds_since) = (true, None);
@@ -394,6 +393,14 @@ impl StepEvaluator {
                 self.complete(session);
             }
         }
+    }
+
+    fn holds_without_queries(&self, view: &StepView) -> bool {
+        // If a stored step ended sooner, the rest of its commands could fail the next one.
+        if !view.session.world().env.rules.lists_name_queries {
+            return self.check.condition().holds_without_literal(view, &is_read_only);
+        }
+        self.check.condition().holds_without(view, &is_read_only)
     }
 
     fn fails_only_on_why(&self, view: &StepView) -> bool {
@@ -481,7 +488,7 @@ impl StepEvaluator {
 
     /// Whether the check fails only for want of read-only commands.
     pub(super) fn lacks_only_queries(&self, session: &Session) -> bool {
-        self.holds_since.is_none() && self.check.condition().holds_without(&self.view(session), &is_read_only)
+        self.holds_since.is_none() && self.holds_without_queries(&self.view(session))
     }
 
     /// Explains why the check does not hold, with the observed values.

@@ -4,11 +4,13 @@
 //! lesson's own terminal. Replaying a recording therefore reproduces the student's progress. A flow only reads the
 //! session; [`Guide`](super::Guide) types the notes.
 
+use super::copies::FailedTrials;
 use super::evaluation::StepView;
 use super::keep::{Inventory, Keep, Loss};
 use super::own_swarm::{OwnSwarms, OwnView};
 use super::{Lesson, PredictionOutcome, Step, StepEvaluator};
 use crate::engine::{Time, work};
+use crate::i18n::Text;
 use crate::session::{Directive, Input, Session, TerminalId, is_read_only_line};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -213,6 +215,17 @@ impl Flow {
         !self.early_losses.is_empty()
     }
 
+    /// What the next step must preserve and has been lost by now, one sentence each.
+    pub(super) fn early_losses(&self, session: &Session) -> Vec<Text> {
+        if matches!(self.phase, Phase::Works | Phase::Broken | Phase::Over) {
+            return Vec::new();
+        }
+        // The loss may have followed the end of its command, which is when the flow last looked.
+        let mut flow = self.clone();
+        work::uncounted(|| flow.find_early_losses(session));
+        self.baseline.describe(&flow.early_losses)
+    }
+
     /// Whether a recorded `next` would be accepted.
     pub(super) fn accepts_next(&self) -> bool {
         matches!(self.phase, Phase::Intro | Phase::Done) || self.was_held()
@@ -241,6 +254,11 @@ impl Flow {
     /// The evaluator of the current step, once it has begun.
     pub(crate) fn evaluator(&self) -> Option<&StepEvaluator> {
         self.evaluator.as_ref()
+    }
+
+    /// The best run of the current step's trials, unless the step is done.
+    pub(super) fn best_trials(&self) -> Option<&FailedTrials> {
+        self.evaluator.as_ref().filter(|evaluator| evaluator.done.is_none())?.history.best()
     }
 
     pub(super) fn own_swarms(&self) -> &OwnSwarms {

@@ -33,6 +33,7 @@ pub use attempt::{Attempt, Grader};
 pub(crate) use challenges::Challenges;
 pub(crate) use length::Length;
 pub(crate) use ranking::Score;
+pub(crate) use trials::PartialCredit;
 #[cfg(feature = "native")]
 pub(crate) use {
     export::{GradeColumn, Measure},

@@ -51,6 +51,16 @@ impl Guide {
     ///
     /// Fails if the lesson's host is missing or its prelude fails.
     pub fn open(lesson: &Arc<Lesson>, seed: Option<u64>, width: Option<u16>) -> Result<(Timeline, Self), String> {
+        Self::open_in_model(lesson, seed, width, None)
+    }
+
+    /// Like [`Self::open`], with the rules of an earlier `model` from the prelude on.
+    pub(super) fn open_in_model(
+        lesson: &Arc<Lesson>,
+        seed: Option<u64>,
+        width: Option<u16>,
+        model: Option<&str>,
+    ) -> Result<(Timeline, Self), String> {
         let mut config = data_centre(&lesson.start, &Options { seed, ..Options::default() });
         // Close the image catalogue, so that a mistyped image name fails.
         config.catalogue.close();
@@ -60,6 +70,10 @@ impl Guide {
         }
         let host = session.world().host_named(&lesson.on).ok_or("the lesson has no host")?;
         let teacher = session.open(host, None);
+        if let Some(model) = model {
+            let text = Directive::Rules(model.to_owned()).to_string();
+            session.type_stored_lines(teacher, &text).map_err(|error| error.render(&text))?;
+        }
         for line in &lesson.prelude {
             let text = line.filled(&WorldView(session.world()));
             session.type_stored_lines(teacher, &text).map_err(|error| error.render(&text))?;

@@ -75,6 +75,8 @@ pub struct LessonPresenter {
     answer: Option<usize>,
     /// The step and phase that were last presented.
     presented: (Option<usize>, Phase),
+    /// The [`Self::early_loss`] that was last presented in their place.
+    presented_loss: Option<String>,
     /// Number of finished commands that have been responded to.
     commands_seen: usize,
     /// Text width, in columns.
@@ -119,6 +121,7 @@ impl LessonPresenter {
             number,
             answer: None,
             presented,
+            presented_loss: None,
             commands_seen: usize::MAX,
             width: DEFAULT_WIDTH,
             live: false,
@@ -140,6 +143,14 @@ impl LessonPresenter {
     /// Continues in another language.
     pub(crate) fn translate(&mut self, lesson_text: Arc<LessonText>, locale: Locale) {
         (self.lesson_text, self.locale) = (self.extras.text(locale).unwrap_or(lesson_text), locale);
+    }
+
+    /// Takes over the language and the front end of a later copy. Returns whether they differ.
+    pub(crate) fn display_like(&mut self, later: &Self) -> bool {
+        let differs = self.locale != later.locale || self.has_panel() != later.has_panel();
+        self.translate(later.lesson_text.clone(), later.locale);
+        self.use_panel(later.has_panel());
+        differs
     }
 
     /// Marks this as the last lesson of its course.
@@ -218,7 +229,7 @@ impl LessonPresenter {
     /// The frame's footer, which says how to continue. Empty without a frame, or if there is nothing to add.
     pub(crate) fn footer(&self) -> String {
         let footer = match self.guide.flow.phase() {
-            _ if !self.is_framed() => return String::new(),
+            _ if !self.is_framed() || self.is_blocked() => return String::new(),
             Phase::Works if self.is_incident() => t!(incident_commands),
             Phase::Intro => {
                 Text::join([t!(lesson_minutes, minutes = self.guide.flow.lesson.minutes), t!(lesson_begin)], ". ")
@@ -299,10 +310,15 @@ impl LessonPresenter {
         }
         let new = full || self.presented.0 != self.guide.flow.step_index() || self.presented.1 == Phase::Intro;
         (self.presented, self.commands_seen) = (self.position(), timeline.present().done());
+        self.presented_loss = self.early_loss(timeline);
         let title = if new && !self.is_framed() { self.title() } else { String::new() };
-        let flow = &self.guide.flow;
-        match flow.phase() {
-            _ if self.has_panel() => String::new(),
+        if self.has_panel() {
+            return String::new();
+        }
+        if let Some(notice) = &self.presented_loss {
+            return notice.clone();
+        }
+        match self.guide.flow.phase() {
             Phase::Intro => self.greeting(),
             Phase::Asks(index) => title + &self.challenge_line() + &self.question(index),
             Phase::Ready => {
@@ -333,6 +349,10 @@ impl LessonPresenter {
             } else {
                 InputResult::Lab
             };
+        }
+        let goes_on = typed != "?" && (typed.chars().count() <= 1 || matches!(word.as_str(), "next" | "goal"));
+        if goes_on && self.early_loss(timeline).is_some() {
+            return InputResult::Told(self.render_step(timeline));
         }
         if let Phase::Asks(index) = self.guide.flow.phase() {
             if let Some(response) = self.handle_answer(timeline, index, typed) {
@@ -379,8 +399,9 @@ impl LessonPresenter {
                     format!("{}\n", self.wrapped(&format!("{} `{latin}`?", t!(lesson_layout).render(self.locale))))
                 }
                 // A mutating command would change the cluster that the prediction is about.
-                None if awaiting_answer && !is_read_only_line(typed) => self.answer_first(timeline),
-
+                None if awaiting_answer && !is_read_only_line(typed) && !self.is_demonstration() => {
+                    self.answer_first(timeline)
+                }
                 None => return InputResult::Lab,
             },
         };
@@ -419,7 +440,7 @@ impl LessonPresenter {
         if self.is_incident() {
             return None;
         }
-        if self.position() != self.presented {
+        if self.position() != self.presented || self.early_loss(timeline) != self.presented_loss {
             self.responded_at = None;
             return Some(self.render_phase(timeline, false));
         }

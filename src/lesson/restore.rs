@@ -10,7 +10,9 @@ use crate::engine::Duration;
 use crate::engine::limits::MAX_GRADED_EVENTS;
 use crate::i18n::{Locale, Text, t};
 use crate::session::Directive;
-use crate::session::{self, Input, MODEL, Pacer, Recording, Session, TerminalId, is_read_only_line};
+use crate::session::{
+    self, Input, MODEL, Observed, Pacer, Recording, Session, TerminalId, Timeline, is_read_only_line,
+};
 use crate::swarm::rules::Rules;
 use std::sync::Arc;
 
@@ -73,13 +75,7 @@ impl Restored {
         if recording.end.event > max_events {
             return Err(Outcome::Unknown(format!("the recording exceeds the limit of {max_events} events")));
         }
-        // The student's terminal is the last one opened before the lesson begins.
-        let width = recording.inputs[..start_index].iter().rev().find_map(|entry| match entry.input {
-            Input::Open { width, .. } => Some(width),
-            _ => None,
-        });
-        let (timeline, guide) =
-            Guide::open(lesson, Some(recording.start.seed.0), width.flatten()).map_err(Outcome::Unknown)?;
+        let (timeline, guide) = open_setup(recording, start_index, lesson).map_err(Outcome::Unknown)?;
         let setup = timeline.recording();
         // Another model may reach the same setup at other times, or after another number of events.
         let same_commands = has_setup(recording, start_index, &setup);
@@ -242,6 +238,30 @@ impl Restored {
     }
 }
 
+/// Sets up a lesson for the replay of a recording. Bad links in its setup behave as they did when the attempt began.
+fn open_setup(recording: &Recording, start_index: usize, lesson: &Arc<Lesson>) -> Result<(Timeline, Guide), String> {
+    let inputs = &recording.inputs[..start_index];
+    // The student's terminal is the last one opened before the lesson begins.
+    let width = inputs.iter().rev().find_map(|entry| match entry.input {
+        Input::Open { width, .. } => Some(width),
+        _ => None,
+    });
+    let seed = Some(recording.start.seed.0);
+    let opened = Guide::open(lesson, seed, width.flatten());
+    let model = inputs.iter().find_map(|entry| selected_model(&entry.input)).unwrap_or_else(|| recording.model.clone());
+    let has_ideal_links = opened.as_ref().is_ok_and(|(lab, _)| !lab.present().world().env.net.depends_on_model());
+    if has_ideal_links || Rules::of_model(&model).links_follow_tcp {
+        return opened;
+    }
+    Guide::open_in_model(lesson, seed, width.flatten(), Some(&model))
+}
+
+/// The model whose rules an input selects.
+fn selected_model(input: &Input) -> Option<String> {
+    let Directive::Rules(model) = Directive::of(input)? else { return None };
+    Some(model)
+}
+
 /// Whether a line only waits or changes the host.
 fn is_navigation(line: &str) -> bool {
     line.split([';', '\n'])
@@ -250,8 +270,9 @@ fn is_navigation(line: &str) -> bool {
 
 /// Whether the recording starts with the cluster and the inputs of `setup`, whatever their times.
 fn has_setup(recording: &Recording, start_index: usize, setup: &Recording) -> bool {
-    recording.inputs[..=start_index].iter().map(|entry| &entry.input).eq(setup.inputs.iter().map(|entry| &entry.input))
-        && Recording { start: recording.start.clone(), ..setup.clone() }.to_text() == setup.to_text()
+    let [recorded, expected] = [&recording.inputs[..=start_index], &setup.inputs[..]]
+        .map(|entries| entries.iter().map(|entry| &entry.input).filter(|input| selected_model(input).is_none()));
+    recorded.eq(expected) && Recording { start: recording.start.clone(), ..setup.clone() }.to_text() == setup.to_text()
 }
 
 fn replay_exactly(
@@ -260,7 +281,7 @@ fn replay_exactly(
     lesson: &Arc<Lesson>,
 ) -> Result<(Session, Option<Flow>), session::ReplayError> {
     let mut follower = Follower::new(lesson.clone(), start_index);
-    let session = Session::replay_exactly(recording, &mut |session| {
+    let session = Session::replay_exactly(recording, Observed::StepsAndPauses, &mut |session| {
         session.discard_output();
         follower.follow(session);
     })?;

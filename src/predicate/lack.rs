@@ -111,33 +111,60 @@ pub(super) fn without_trials(tree: &Node) -> Node {
     Node { kind, span: tree.span }
 }
 
-/// Whether all parts hold, ignoring those that require a command for which `is_ignored` is true.
-pub(super) fn holds_without(tree: &Node, view: &dyn View, is_ignored: &dyn Fn(&str) -> bool) -> bool {
+/// Whether all parts hold, ignoring those that require a command for which `is_ignored` is true. `reads_lists` includes
+/// the commands that a macro takes from a list.
+pub(super) fn holds_without(
+    tree: &Node,
+    view: &dyn View,
+    is_ignored: &dyn Fn(&str) -> bool,
+    reads_lists: bool,
+) -> bool {
     let mut all = Vec::new();
     conjuncts(tree, &mut all);
     all.into_iter().all(|part| {
-        let mut required = Vec::new();
-        commands(part, &mut required);
-        required.into_iter().any(is_ignored) || evaluate::verdict(part, view) == Verdict::True
+        let mut required = RequiredCommands { reads_lists, variables: Vec::new(), found: Vec::new() };
+        required.visit(part);
+        required.found.into_iter().any(is_ignored) || evaluate::verdict(part, view) == Verdict::True
     })
 }
 
 /// Collects the literal command texts, or their literal prefixes, that a part requires.
-fn commands<'a>(node: &'a Node, out: &mut Vec<&'a str>) {
-    fn first(node: &Node) -> Option<&str> {
+struct RequiredCommands<'a> {
+    reads_lists: bool,
+    /// The known values of each macro variable in scope, the outermost first.
+    variables: Vec<Vec<&'a str>>,
+    found: Vec<&'a str>,
+}
+
+impl<'a> RequiredCommands<'a> {
+    fn prefixes(&self, node: &'a Node) -> Vec<&'a str> {
         match &node.kind {
-            Kind::Literal(Value::Text(text)) => Some(text),
-            Kind::Binary(Operator::Add, a, _) => first(a),
-            _ => None,
+            Kind::Literal(Value::Text(text)) => vec![&**text],
+            Kind::Binary(Operator::Add, first, _) => self.prefixes(first),
+            Kind::List(items) => items.iter().flat_map(|item| self.prefixes(item)).collect(),
+            Kind::Local(index) if self.reads_lists => self.variables.get(*index).cloned().unwrap_or_default(),
+            _ => Vec::new(),
         }
     }
-    if let Kind::Call(Function::Ran | Function::Refused | Function::Printed, args) = &node.kind {
-        out.extend(args.first().and_then(first));
+
+    fn visit(&mut self, node: &'a Node) {
+        match &node.kind {
+            Kind::Call(Function::Ran | Function::Refused | Function::Printed, args) => {
+                let commands = args.first().map(|command| self.prefixes(command));
+                self.found.extend(commands.unwrap_or_default());
+            }
+            Kind::Call(Function::Query(Query::Listed), _) => self.found.push(LIST_TASKS),
+            Kind::Macro { target, filter, body, .. } => {
+                self.visit(target);
+                self.variables.push(self.prefixes(target));
+                filter.iter().chain([body]).for_each(|child| self.visit(child));
+                self.variables.pop();
+                return;
+            }
+            _ => {}
+        }
+        visit_children(node, &mut |child| self.visit(child));
     }
-    if let Kind::Call(Function::Query(Query::Listed), _) = &node.kind {
-        out.push(LIST_TASKS);
-    }
-    visit_children(node, &mut |child| commands(child, out));
 }
 
 /// The part's recognised form, if it can be described automatically. In a challenge, commands are not revealed.

@@ -2,7 +2,7 @@
 //!
 //! The check is syntactic and conservative: an unrecognised command is mutating. Waiting is read-only.
 
-use super::shell::{FILTERS, NETWORK_CLIENTS, lab_command, parse_script};
+use super::shell::{FILTERS, LabCommand, NETWORK_CLIENTS, Verb, lab_command, parse_script};
 use crate::shell::syntax::{Command, Kind, List, Mode, Redirect};
 
 /// Shell built-ins that do not modify the world.
@@ -60,6 +60,14 @@ pub fn is_known_line(text: &str) -> bool {
 /// command.
 pub fn is_immediate(text: &str) -> bool {
     parse_script(text).is_ok_and(|list| list.commands().into_iter().all(is_immediate_command))
+}
+
+/// Whether a line has a `wait` or a `sleep`.
+pub(crate) fn lets_time_pass(text: &str) -> bool {
+    parse_script(text).unwrap_or_default().commands().into_iter().any(|command| {
+        matches!(lab_command(command), Some(LabCommand::Verb(Verb::Wait(_) | Verb::WaitUntil { .. })))
+            || command.name() == Some("sleep")
+    })
 }
 
 fn is_immediate_command(command: &Command) -> bool {

@@ -38,6 +38,15 @@ pub enum ReplayError {
     End(String),
 }
 
+/// The states that the observer of a replay sees.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Observed {
+    /// Those after each event and input.
+    Steps,
+    /// Also those at the end of a pause before an input. A lesson's step can be completed there, by time alone.
+    StepsAndPauses,
+}
+
 /// The inputs and end of a recorded run, which drive a session through it.
 #[derive(Clone, Debug)]
 pub(super) struct Script {
@@ -60,6 +69,16 @@ impl Script {
         let next = session.world.next_time()?;
         let is_finished = session.inputs.len() >= self.inputs.len() && session.moment().event >= self.end.event;
         (!is_finished).then_some(next)
+    }
+
+    /// Advances the clock to the next input, if no event comes first. Returns whether time has passed.
+    fn wait_for_input(&self, session: &mut Session) -> bool {
+        let Some(at) = self.due(session).map(|entry| entry.at.at) else { return false };
+        let is_pause = session.world.now() < at && session.world.next_time().is_none_or(|next| at <= next);
+        if is_pause {
+            session.world.env.kernel.advance_to(at);
+        }
+        is_pause
     }
 
     /// Applies the next input or handles the next event. Returns false at the end.
@@ -103,23 +122,41 @@ impl Session {
     ///
     /// # Errors
     /// As [`Self::replay`].
-    pub fn replay_and(recording: &Recording, mut each: impl FnMut(&mut Self)) -> Result<Replayed, ReplayError> {
+    pub fn replay_and(recording: &Recording, each: impl FnMut(&mut Self)) -> Result<Replayed, ReplayError> {
+        Self::replay_observing(recording, Observed::Steps, each)
+    }
+
+    pub(super) fn replay_observing(
+        recording: &Recording,
+        observed: Observed,
+        mut each: impl FnMut(&mut Self),
+    ) -> Result<Replayed, ReplayError> {
         if recording.model == MODEL {
-            return Ok(Replayed { session: Self::replay_exactly(recording, &mut each)?, warning: None });
+            return Ok(Replayed { session: Self::replay_exactly(recording, observed, &mut each)?, warning: None });
         }
         // Most model changes do not affect a given recording, so event numbers are tried before times.
-        let converted =
-            Self::replay_exactly(recording, &mut Self::discard_output).or_else(|_| pacer::replay(recording))?;
-        let session = Self::replay_exactly(&converted.recording(), &mut each)?;
+        let converted = Self::replay_exactly(recording, Observed::Steps, &mut Self::discard_output)
+            .or_else(|_| pacer::replay(recording))?;
+        let session = Self::replay_exactly(&converted.recording(), observed, &mut each)?;
         let warning = crate::i18n::t!(replay_other_model, recorded = recording.model, current = MODEL);
         Ok(Replayed { session, warning: Some(warning.to_string()) })
     }
 
     /// Applies each input after its recorded number of events and checks the fingerprint, whatever the model version.
-    pub(crate) fn replay_exactly(recording: &Recording, each: &mut dyn FnMut(&mut Self)) -> Result<Self, ReplayError> {
+    pub(crate) fn replay_exactly(
+        recording: &Recording,
+        observed: Observed,
+        each: &mut dyn FnMut(&mut Self),
+    ) -> Result<Self, ReplayError> {
         let script = Script { inputs: recording.inputs.clone(), end: recording.end };
         let mut session = Self::new(&recording.start);
-        while script.next_at(&mut session).is_some_and(|at| at <= recording.end.at) && script.step(&mut session)? {
+        while script.next_at(&mut session).is_some_and(|at| at <= recording.end.at) {
+            if observed == Observed::StepsAndPauses && script.wait_for_input(&mut session) {
+                each(&mut session);
+            }
+            if !script.step(&mut session)? {
+                break;
+            }
             each(&mut session);
         }
         if let Some(entry) = script.inputs.get(session.inputs.len()) {

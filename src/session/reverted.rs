@@ -9,7 +9,7 @@ use super::{EditRequest, Session, TerminalId};
 use crate::i18n::Text;
 use crate::net::HostId;
 use crate::shell::quote;
-use crate::swarm::filesystem::tree::{Entry, dir_prefix};
+use crate::swarm::filesystem::tree::{Entry, File, dir_prefix};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -34,19 +34,10 @@ impl HostFiles {
     /// The files of `discarded` that `present` lacks or has with other content.
     pub(crate) fn reverted(discarded: &Session, present: &Session) -> Self {
         let mut files = Self::default();
-        for host in discarded.world.hosts() {
-            let remaining = present.world.host(host.id).engine.paths.written();
-            for (path, entry) in host.engine.paths.written().within("/") {
-                if let Entry::File(file) = entry
-                    && !path.starts_with(DOCKER_DATA)
-                    && !path.contains('\n')
-                    && split(path).1 != MANIFEST_FILE
-                    && remaining.file(path).is_none_or(|other| other.content != file.content)
-                    && let Some((content, withheld)) = discarded.imports.reveal(file)
-                {
-                    let kept = KeptFile { content, withheld, mode: file.mode };
-                    files.0.entry(host.id).or_default().insert(path.to_owned(), kept);
-                }
+        for (host, path, file) in differing_files(discarded, present) {
+            if let Some((content, withheld)) = discarded.imports.reveal(file) {
+                let kept = KeptFile { content, withheld, mode: file.mode };
+                files.0.entry(host).or_default().insert(path.to_owned(), kept);
             }
         }
         files
@@ -111,23 +102,52 @@ impl HostFiles {
 
     /// Names the files as seen from a terminal. `None` if there are none.
     pub(crate) fn names(&self, session: &Session, id: TerminalId) -> Option<Text> {
-        let terminal = session.terminal(id);
+        let paths = self.0.iter().flat_map(|(host, files)| files.keys().map(|path| (*host, path.as_str())));
+        session.name_files(&paths.collect(), id)
+    }
+}
+
+/// The user's files of one session that the other lacks or has with other content.
+fn differing_files<'a>(one: &'a Session, other: &Session) -> Vec<(HostId, &'a str, &'a File)> {
+    let mut files = Vec::new();
+    for host in one.world.hosts() {
+        let others = other.world.host(host.id).engine.paths.written();
+        for (path, entry) in host.engine.paths.written().within("/") {
+            if let Entry::File(file) = entry
+                && !path.starts_with(DOCKER_DATA)
+                && !path.contains('\n')
+                && split(path).1 != MANIFEST_FILE
+                && others.file(path).is_none_or(|other| other.content != file.content)
+            {
+                files.push((host.id, path, file));
+            }
+        }
+    }
+    files
+}
+
+impl Session {
+    /// Names the files that were added, changed or removed between this history and another. `None` if there are none.
+    pub(super) fn changed_files(&self, other: &Self, id: TerminalId) -> Option<Text> {
+        let files = [differing_files(self, other), differing_files(other, self)].concat();
+        self.name_files(&files.into_iter().map(|(host, path, _)| (host, path)).collect(), id)
+    }
+
+    /// Names files as seen from a terminal. One that is listed for every host, as a shared one is, is named once.
+    fn name_files(&self, files: &BTreeSet<(HostId, &str)>, id: TerminalId) -> Option<Text> {
+        let terminal = self.terminal(id);
         let folder = dir_prefix(&terminal.dir);
         let mut names = BTreeSet::new();
-        for (host, files) in &self.0 {
-            for path in files.keys() {
-                if *host == terminal.host {
-                    names.insert(path.strip_prefix(&folder).unwrap_or(path).to_owned());
-                } else {
-                    names.insert(format!("{}:{path}", session.world.env.name(*host)));
-                }
+        for &(host, path) in files {
+            if host == terminal.host {
+                names.insert(path.strip_prefix(&folder).unwrap_or(path).to_owned());
+            } else if !self.world.hosts().iter().all(|other| files.contains(&(other.id, path))) {
+                names.insert(format!("{}:{path}", self.world.env.name(host)));
             }
         }
         name_list(&Vec::from_iter(names), NAMED_FILES)
     }
-}
 
-impl Session {
     /// Writes files with an ordinary `put` on each host, so that it is recorded, graded and undone like the user's own.
     /// It runs in a new terminal, because the user's may be busy or on another host.
     pub(super) fn write_files(&mut self, files: &HostFiles) {

@@ -4,7 +4,7 @@
 //! others before anything else runs. No network is involved, so faults do not affect it.
 
 use super::interpreter::login;
-use super::{HOME, Session, TerminalId};
+use super::{HOME, Input, Session, TerminalId};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::shell::{Environment, quote};
@@ -43,7 +43,7 @@ impl Session {
         self.check_shareable(path)?;
         let notes = self.refresh_folder(path, packed);
         self.imports.set_origin(path, local);
-        if self.shared.paths.iter().any(|folder| contains(folder, path)) {
+        if self.is_shared(path) {
             return Ok(notes);
         }
         if path == VAGRANT_FOLDER {
@@ -55,6 +55,36 @@ impl Session {
         let terminal = self.open(HostId(0), None);
         self.submit(terminal, &format!("share {}", quote(path)));
         Ok(notes)
+    }
+
+    pub(super) fn is_shared(&self, path: &str) -> bool {
+        self.shared.paths.iter().any(|folder| contains(folder, path))
+    }
+
+    /// Whether `--share` has made the input with this index, and not the user.
+    pub(super) fn is_share_import(&self, index: usize) -> bool {
+        match &self.inputs[index].input {
+            Input::Put { path, .. } => {
+                self.is_shared(path) || (self.shared.has_vagrant_home && contains(VAGRANT_HOME, path))
+            }
+            Input::Typed { text, .. } if text.starts_with("share /") && index >= 2 => {
+                matches!(self.inputs[index - 1].input, Input::Open { width: None, .. })
+                    && self.is_share_import(index - 2)
+            }
+            _ => false,
+        }
+    }
+
+    /// Repeats an input for which [`Self::is_share_import`] held in a discarded history.
+    pub(super) fn repeat_share_import(&mut self, input: &Input) {
+        match input {
+            Input::Put { path, content } => self.put_file(path, content),
+            Input::Typed { text, .. } => {
+                let terminal = self.open(HostId(0), None);
+                self.submit(terminal, text);
+            }
+            _ => {}
+        }
     }
 
     /// Runs `share` with the words after its name.
@@ -78,7 +108,7 @@ impl Session {
             let diff = self.world.host(host).engine.paths.written().diff(merged.written(), &path);
             self.world.paths_of(host).apply_diff(&diff);
         }
-        if !self.shared.paths.iter().any(|folder| contains(folder, &path)) {
+        if !self.is_shared(&path) {
             self.shared.paths.retain(|folder| !contains(&path, folder));
             self.shared.paths.push(path);
         }

@@ -11,12 +11,13 @@ mod excerpt;
 mod journal;
 mod resume;
 mod travel;
+mod undo;
 
 pub use editing::EditorNotice;
 pub use journal::JournalItem;
 
 use super::read_only::is_read_only_script;
-use super::replay::Script;
+use super::replay::{Observed, Script};
 use super::shell::{LabCommand, ShellError, Verb, lab_command, parse_script};
 use super::{Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId};
 use crate::engine::{Checkpoints, Duration, Time};
@@ -227,11 +228,19 @@ impl Timeline {
     /// Fails if the replay diverges from the recording.
     pub fn replay_and(
         recording: &Recording,
+        each: impl FnMut(&Session),
+    ) -> Result<(Self, Option<String>), ReplayError> {
+        Self::replay_observing(recording, Observed::Steps, each)
+    }
+
+    pub(crate) fn replay_observing(
+        recording: &Recording,
+        observed: Observed,
         mut each: impl FnMut(&Session),
     ) -> Result<(Self, Option<String>), ReplayError> {
         let mut timeline = Self::new(Session::new(&recording.start));
         let (mut inputs, mut terminal_states) = (0, Vec::new());
-        let replayed = Session::replay_and(recording, |session| {
+        let replayed = Session::replay_observing(recording, observed, |session| {
             each(session);
             timeline.record_replay_step(session, &mut inputs, &mut terminal_states);
             if session.position() >= timeline.next_checkpoint {

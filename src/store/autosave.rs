@@ -3,6 +3,7 @@
 use super::decision::Change;
 use super::history::{command, has_too_many_events, is_work};
 use super::record_file::{Holds, RecordFile};
+use super::report::with_trials;
 use super::slot::Slot;
 use super::{FORMAT, Files, Group, Store, Summary};
 use crate::engine::Duration;
@@ -318,9 +319,10 @@ impl Autosave {
             && held != Holds::Better
             && let Some(Score { points, most, .. }) = file.score()
         {
+            let result = with_trials(t!(store_points, points, most), file.score());
             self.notices.push(Notice::Message(match version.length {
                 Length::Excessive => t!(grade_file_kept, file = file.shown(), points, most),
-                _ => t!(store_keeps_better, file = file.shown(), points, most),
+                _ => t!(store_keeps_better, file = file.shown(), result),
             }));
         }
     }

@@ -9,6 +9,7 @@ use super::{Entry, Group, Store, Summary};
 use crate::i18n::Text;
 use crate::lesson::Claim;
 use crate::lesson::grade::Score;
+use crate::session::folder::confidential::{self, Scanner};
 use crate::session::{RECORDING_HEAD, Recording};
 use std::path::{Path, PathBuf};
 
@@ -40,6 +41,7 @@ pub(super) struct RecordFile {
     pub backups: Vec<PathBuf>,
     /// Names the confidential-looking files in what this window last wrote.
     pub warning: Option<Text>,
+    scanner: Scanner,
 }
 
 /// A file as it was read.
@@ -61,11 +63,17 @@ impl RecordFile {
             last: None,
             backups: Vec::new(),
             warning: None,
+            scanner: Scanner::default(),
         }
     }
 
     pub fn shown(&self) -> String {
         self.files.shown(&self.path)
+    }
+
+    /// What the file held after the last save.
+    pub fn recording(&self) -> Option<&Recording> {
+        Some(&self.last.as_ref()?.recording)
     }
 
     /// The score of the file after the last save.
@@ -178,7 +186,7 @@ impl RecordFile {
     }
 
     fn write(&mut self, version: Version) -> Result<(), Text> {
-        let warning = version.recording.warning(&self.shown());
+        let warning = confidential::warning(&self.shown(), self.scanner.confidential_files(&version.recording));
         self.files.disk.write(&self.path, version.text.as_bytes(), warning.is_some()).map_err(write_failed)?;
         self.warning = warning;
         self.own_path = Some(self.path.clone());

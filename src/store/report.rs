@@ -5,7 +5,7 @@ use super::history::has_changes_beyond;
 use super::record_file::Holds;
 use super::{Autosave, Damaged, Entry, Group, HandIn, Listing, Row, Store, Summary, file_name};
 use crate::i18n::{Text, t};
-use crate::lesson::grade::Score;
+use crate::lesson::grade::{PartialCredit, Score};
 use crate::lesson::{Claim, LessonPresenter, Phase};
 use crate::session::{Recording, Session};
 use crate::shell::quote;
@@ -34,12 +34,20 @@ pub(crate) fn with_id_warning(student: Option<&str>, text: Text) -> Text {
     if student.is_none_or(str::is_empty) { Text::join([t!(store_without_id), text], "\n") } else { text }
 }
 
+/// Adds the partial credit of a score to its description.
+pub(super) fn with_trials(result: Text, score: Option<Score>) -> Text {
+    match score.and_then(Score::partial_credit) {
+        Some(PartialCredit { passed, total }) => t!(store_with_trials, result, passed, total),
+        None => result,
+    }
+}
+
 /// What a recording earns if it is handed in.
 fn grade(score: Option<Score>) -> Text {
     match score {
         Some(Score { has_ungraded_work: true, points, most, .. }) => t!(store_result_partial, points, most),
         Some(Score { passed: true, points, most, .. }) => t!(store_result_passed, points, most),
-        Some(Score { points, most, .. }) => t!(store_result_failed, points, most),
+        Some(Score { points, most, .. }) => with_trials(t!(store_result_failed, points, most), score),
         None => t!(store_result_ungraded),
     }
 }
@@ -49,8 +57,10 @@ fn result(summary: &Summary) -> Text {
     match (summary.score, summary.is_finished()) {
         _ if summary.lesson.is_none() => Text::default(),
         (Some(Score { passed: true, .. }), _) | (Some(_), true) => grade(summary.score),
-        (Some(Score { points: points @ 1.., most, .. }), false) => t!(store_result_open, points, most),
-        (_, false) => t!(lesson_state_started),
+        (Some(Score { points: points @ 1.., most, .. }), false) => {
+            with_trials(t!(store_result_open, points, most), summary.score)
+        }
+        (_, false) => with_trials(t!(lesson_state_started), summary.score),
         (None, true) => t!(lesson_state_done),
     }
 }
@@ -142,8 +152,12 @@ impl Autosave {
             }
         }
         if let Some(file) = &self.file {
-            let backups = file.backups.iter().map(|backup| file.files.shown(backup));
-            remarks.extend(backups.map(|backup| t!(store_backup, file = file.shown(), backup)));
+            for path in &file.backups {
+                let backup = file.files.shown(path);
+                let warning = file.files.recording(path).and_then(|recording| recording.warning(&backup));
+                remarks.push(t!(store_backup, file = file.shown(), backup));
+                remarks.extend(warning);
+            }
             remarks
                 .extend(self.file_error.iter().map(|reason| Text::join([&Text::Verbatim(file.shown()), reason], ": ")));
         }
@@ -155,8 +169,15 @@ impl Autosave {
         remarks
     }
 
-    /// Says where a lab is saved, if it has changes that the file from which it was `opened` lacks.
-    pub(crate) fn changes_elsewhere(&self, session: &Session, path: &Path, opened: &Recording) -> Option<Text> {
+    /// Says where a lab is saved, if it has changes that the file from which it was `opened` lacks. `shares` are
+    /// the `--share` options of the advised command, each after a space.
+    pub(crate) fn changes_elsewhere(
+        &self,
+        session: &Session,
+        path: &Path,
+        opened: &Recording,
+        shares: &str,
+    ) -> Option<Text> {
         if self.stage != Stage::Saved || self.is_attempt() {
             return None;
         }
@@ -170,21 +191,27 @@ impl Autosave {
         let file = quote(&path.to_string_lossy());
         let saved = quote(&slot.backend.location(&slot.name));
         if in_file.is_some() && Claim::of(opened).is_none() {
-            return Some(t!(play_changes_not_recorded, file, saved));
+            return Some(t!(play_changes_not_recorded, file, saved, shares));
         }
         Some(t!(play_changes_elsewhere, file, saved))
     }
 
     /// Says how to continue the lab that the file of `--record` held before this new one.
-    pub(crate) fn displaced_lab(&self) -> Option<Text> {
+    pub(crate) fn displaced_lab(&self, shares: &str) -> Option<Text> {
         let record = self.file.as_ref().filter(|file| file.was_occupied)?;
         let backup = record.files.shown(record.backups.first()?);
-        Some(t!(play_displaced, file = quote(&record.shown()), backup = quote(&backup)))
+        Some(t!(play_displaced, file = quote(&record.shown()), backup = quote(&backup), shares))
     }
 
-    /// Names the confidential-looking files in the saved entry, unless that has been done for the file of `--record`.
-    pub(crate) fn entry_warning(&self, session: &Session) -> Option<Text> {
-        let slot = self.slot.as_ref().filter(|_| self.file.is_none() && self.stage == Stage::Saved)?;
+    /// Names the confidential-looking files in the file of `--record`, or else in the saved entry.
+    pub(crate) fn confidentiality_warning(&self, session: &Session) -> Option<Text> {
+        if let Some(file) = &self.file {
+            return file.recording()?.warning(&file.shown());
+        }
+        if self.stage != Stage::Saved {
+            return None;
+        }
+        let slot = self.slot.as_ref()?;
         session.recording().warning(&slot.backend.location(&slot.name))
     }
 
@@ -196,6 +223,8 @@ impl Autosave {
         let is_superseded = self.slot.iter().any(|it| it.is_superseded());
         let is_over = presenter.guide.flow.phase() == Phase::Over;
         let is_complete = is_over || presenter.score(self.points).passed;
+        // Such a step can be handed in unfinished, for partial credit.
+        let has_trials = presenter.guide.flow.step().is_some_and(|step| !step.check.trials(step.challenge).is_empty());
         Some(match &self.file {
             Some(file) if self.is_empty() && file.holds == Holds::Better && self.file_error.is_none() => {
                 self.file_to_submit(presenter)?
@@ -207,7 +236,7 @@ impl Autosave {
                 Text::join([t!(store_superseded)].into_iter().chain(self.file_to_submit(presenter)), "\n")
             }
             Some(_) if is_over => self.file_to_submit(presenter)?,
-            Some(file) if is_complete || file.holds == Holds::Better => {
+            Some(file) if is_complete || file.holds == Holds::Better || has_trials => {
                 Text::join([resume, self.file_to_submit(presenter)?], "\n")
             }
             None if is_complete => {
@@ -249,7 +278,7 @@ impl Store {
         }
         let score = self.score(&in_file.entry);
         let listed = match entry.summary.score {
-            old @ Some(Score { challenges: None, .. }) => self.verified(&entry.text, old),
+            Some(old) if old.is_incomplete() => self.verified(&entry.text, Some(old)),
             listed => listed,
         };
         match score.cmp(&listed) {

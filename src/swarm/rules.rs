@@ -126,6 +126,8 @@ pub(crate) struct Rules {
     pub links_follow_tcp: bool,
     /// `heal all` repairs every fault.
     pub heal_takes_all: bool,
+    /// A lesson recognises the queries that its check takes from a list, so that one need not wait for another.
+    pub lists_name_queries: bool,
 }
 
 impl Default for Rules {
@@ -193,9 +195,11 @@ impl Rules {
         shutdown_removes_volumes: true,
         links_follow_tcp: true,
         heal_takes_all: true,
+        lists_name_queries: true,
     };
 
-    const MODEL_1_9: Self = Self { links_follow_tcp: false, heal_takes_all: false, ..Self::CURRENT };
+    const MODEL_1_9: Self =
+        Self { links_follow_tcp: false, heal_takes_all: false, lists_name_queries: false, ..Self::CURRENT };
 
     const MODEL_1_8: Self = Self {
         images_inherit: false,

@@ -2,12 +2,12 @@
 
 use super::activity::{Activity, activity};
 use super::trials::StepTrials;
-use super::{Challenges, Grade, Outcome, score};
-use crate::i18n::{Locale, t};
+use super::{Challenges, Grade, Outcome, PartialCredit, score};
+use crate::i18n::{Locale, Text, t};
 use crate::lesson::attempt::archived_texts;
 use crate::lesson::incident::Request;
 use crate::lesson::translated::closest;
-use crate::lesson::{Claim, Course, Restored, Sources, revision, student};
+use crate::lesson::{Claim, Course, Flow, Phase, Restored, Sources, revision, student};
 use crate::session::Recording;
 use serde::{Deserialize, Serialize};
 
@@ -49,6 +49,8 @@ pub struct Attempt {
     pub(super) challenges: Option<Challenges>,
     #[serde(default)]
     pub(super) trials: Vec<StepTrials>,
+    #[serde(default)]
+    pub(super) partial_credit: PartialCredit,
 }
 
 impl From<Grade> for Attempt {
@@ -71,6 +73,7 @@ impl From<Grade> for Attempt {
             activity: Vec::new(),
             challenges: None,
             trials: Vec::new(),
+            partial_credit: PartialCredit::default(),
         }
     }
 }
@@ -123,6 +126,24 @@ impl Attempt {
 /// The refusal of a recording that was made without `--student`.
 pub(super) fn lacks_personal_seed(student: &str) -> Outcome {
     Outcome::Refused(format!("not recorded with `--student {student}`: the seed does not match"))
+}
+
+/// Why an attempt has no points, if its trials do not tell.
+fn reason_for_zero(recording: &Recording, flow: &Flow) -> Option<Text> {
+    if Request::of(recording).is_some() {
+        return Some(t!(grade_incident_open));
+    }
+    if flow.phase() == Phase::Intro {
+        return Some(t!(grade_not_begun));
+    }
+    if flow.records.iter().any(|record| record.done.is_some() && record.assisted) {
+        return Some(t!(grade_only_assisted));
+    }
+    let number = flow.records.iter().position(|record| record.done.is_none())? + 1;
+    Some(match flow.evaluator().and_then(|evaluator| evaluator.broken.as_ref()) {
+        Some((_, _, reason)) => t!(grade_step_failed, number, reason),
+        None => t!(grade_step_open, number),
+    })
 }
 
 /// Grades the recordings of one course.
@@ -207,6 +228,9 @@ impl<'a> Grader<'a> {
             restored.remarks.push(t!(grade_below_pass_mark, percent = self.pass_mark));
         }
         let trials = self.trials(&restored);
+        if grade.points == 0 && trials.iter().all(|step| step.passed == Some(step.total)) {
+            restored.remarks.extend(reason_for_zero(recording, &restored.flow));
+        }
         let mut remarks = restored.remarks(self.locale);
         remarks.extend(trials.iter().filter_map(|step| step.remark(self.locale)));
         Ok(Attempt {
@@ -218,6 +242,7 @@ impl<'a> Grader<'a> {
             owner,
             activity: activity(&restored),
             trials,
+            partial_credit: PartialCredit::of(&restored.flow),
             ..grade.into()
         })
     }

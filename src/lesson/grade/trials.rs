@@ -2,25 +2,43 @@
 
 use crate::engine::work;
 use crate::i18n::{Locale, Text, t};
-use crate::lesson::copies::TrialResult;
-use crate::lesson::{Guide, LessonPresenter, LessonText, Phase, Restored, StepText};
+use crate::lesson::copies::{FailedTrials, TrialResult};
+use crate::lesson::{Flow, Guide, LessonPresenter, LessonText, Phase, Restored, StepText};
 use crate::session::{CompletedCommand, Timeline};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+
+/// The passed trials of the step that an attempt has not completed. They decide between equal points.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct PartialCredit {
+    pub passed: u32,
+    /// 0 if no trials have run.
+    pub total: u32,
+}
+
+impl PartialCredit {
+    pub(crate) fn of(flow: &Flow) -> Self {
+        let Some(run) = flow.best_trials() else { return Self::default() };
+        Self { passed: run.passed() as u32, total: run.results().len() as u32 }
+    }
+}
 
 /// A step with trials that the student has reached.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct StepTrials {
     pub step: String,
-    /// `None` if the trials did not run on the final state.
+    /// The number that passed in the best run. `None` if they never ran.
     pub passed: Option<usize>,
     pub total: usize,
     /// Why they did not run.
     pub obstacles: String,
     /// Empty unless a trial has failed.
     pub results: Vec<TrialRow>,
-    /// Those of the last deployment before the step ended.
+    /// Those that the best run has tested, or else those of the last deployment before the step ended.
     pub files: Vec<StackFile>,
+    /// Other files were deployed after the best run.
+    #[serde(default)]
+    pub superseded: bool,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -50,38 +68,45 @@ impl StepTrials {
             if total == 0 || (record.done.is_none() && !is_current) {
                 continue;
             }
-            let evaluator = flow.evaluator().filter(|_| is_current && flow.phase() == Phase::Works);
-            let results = evaluator.into_iter().flat_map(|evaluator| evaluator.trials().results());
+            let best = if is_current { flow.best_trials() } else { None };
+            let results = best.into_iter().flat_map(FailedTrials::results);
             let step_text = text.and_then(|text| text.steps.get(&step.id));
             let results = Vec::from_iter(results.map(|result| row(result, restored, step_text, locale)));
             let passed = match record.done {
                 Some(_) => Some(total),
-                None => (!results.is_empty()).then(|| results.iter().filter(|row| row.passed).count()),
+                None => best.map(FailedTrials::passed),
             };
             let commands = restored.session.done_since(0).iter().map(|command| &**command);
             let in_time = commands.filter(|it| record.done.is_none_or(|done| it.started() < done));
-            let files = last_files(in_time.filter(|it| it.terminal != flow.teacher()));
+            let deployments =
+                Vec::from_iter(in_time.filter(|it| it.terminal != flow.teacher() && !it.stack_files.is_empty()));
+            let last = deployments.iter().copied().rfind(|command| command.succeeded());
+            let tested = best.map_or(last, |run| run.deployment.as_deref()).filter(|it| it.terminal != flow.teacher());
+            let rejected = deployments.last().copied().filter(|command| !command.succeeded());
+            let files = stack_files(tested.into_iter().chain(rejected));
+            let superseded = last.is_some_and(|last| tested.is_none_or(|it| it.stack_files != last.stack_files));
             let obstacles =
                 text.filter(|_| passed.is_none()).map(|text| obstacles(restored, text, locale)).unwrap_or_default();
-            all.push(Self { step: step.id.clone(), passed, total, obstacles, results, files });
+            all.push(Self { step: step.id.clone(), passed, total, obstacles, results, files, superseded });
         }
         all
     }
 
     pub(super) fn summary(&self) -> Text {
         match self.passed {
+            Some(passed) if self.superseded => t!(grade_trials_passed_earlier, passed, total = self.total),
             Some(passed) => t!(grade_trials_passed, passed, total = self.total),
             None => t!(grade_trials_not_run, obstacles = self.obstacles),
         }
     }
 
-    /// Names the failed trials, or the error of a rejected file.
+    /// Why the step has no points: the failed trials or what kept them from running, and the error of a rejected file.
     pub(super) fn remark(&self, locale: Locale) -> Option<String> {
         let mut sentences = vec![self.summary().render(locale)];
         sentences.extend(self.results.iter().filter_map(|row| row.account.first().cloned()));
         let error = self.files.last().and_then(|file| file.error.as_deref());
         sentences.extend(error.map(|error| t!(grade_deploy_failed, error).render(locale)));
-        (sentences.len() > 1 && self.passed != Some(self.total)).then(|| sentences.join(" "))
+        (self.passed != Some(self.total)).then(|| sentences.join(" "))
     }
 }
 
@@ -104,13 +129,9 @@ fn row(result: &TrialResult, restored: &Restored, text: Option<&StepText>, local
     }
 }
 
-/// The files of the last successful deployment, followed by those of the very last one if that has failed.
-fn last_files<'a>(commands: impl Iterator<Item = &'a CompletedCommand>) -> Vec<StackFile> {
-    let deployments = Vec::from_iter(commands.filter(|command| !command.stack_files.is_empty()));
-    let successful = deployments.iter().rfind(|command| command.succeeded());
-    let failed = deployments.last().filter(|command| !command.succeeded());
+fn stack_files<'a>(deployments: impl Iterator<Item = &'a CompletedCommand>) -> Vec<StackFile> {
     let mut files = Vec::new();
-    for command in successful.into_iter().chain(failed) {
+    for command in deployments {
         let error = command.text.lines().last().filter(|_| !command.succeeded());
         for (name, content) in &command.stack_files {
             let content = String::from_utf8_lossy(content).into_owned();

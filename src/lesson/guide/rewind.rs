@@ -23,16 +23,20 @@ impl Guide {
     ///
     /// Fails if the earlier state cannot be rebuilt, which is a simulator bug.
     pub fn reset(&mut self, timeline: &mut Timeline) -> Result<(), TravelError> {
-        if !self.flow.evaluator().is_some_and(StepEvaluator::has_failed_at_start) {
+        let has_failed_at_start = self.flow.evaluator().is_some_and(StepEvaluator::has_failed_at_start);
+        if !has_failed_at_start && self.flow.early_losses(timeline.present()).is_empty() {
             return self.return_to(timeline, (self.restart_position, None), self.flow.step_index());
         }
         let is_intact = |(position, _): &Target| {
             let earlier = self.snapshots.iter().rfind(|(saved_at, _)| saved_at <= position);
             earlier.is_some_and(|(_, flow)| !flow.has_early_losses())
         };
+        let is_done = self.flow.phase() == Phase::Done;
+        let step = self.flow.step_index();
         match self.before_input_since_last_step(timeline.present()).filter(is_intact) {
-            Some(target) => self.return_to(timeline, target, self.flow.step_index()),
+            Some(target) => self.return_to(timeline, target, step.map(|index| index + usize::from(is_done))),
             // The line that completed the previous step went on to cause the loss.
+            None if is_done => self.return_to(timeline, (self.restart_position, None), step),
             None => self.back(timeline),
         }
     }

@@ -8,7 +8,7 @@ use super::changes::{Changes, Target};
 use crate::engine::{Duration, Time};
 use crate::observe::{View, WorldView};
 use crate::session::Directive;
-use crate::session::{Input, Recording, Session, TerminalId};
+use crate::session::{Input, Observed, Recording, Session, TerminalId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -197,7 +197,7 @@ impl Tracker {
     /// Follows a recording that replays exactly.
     pub(crate) fn replay(incident: Arc<Incident>, recording: &Recording) -> Result<Self, String> {
         let mut tracker = Self::new(incident);
-        let replayed = Session::replay_exactly(recording, &mut |session| {
+        let replayed = Session::replay_exactly(recording, Observed::Steps, &mut |session| {
             session.discard_output();
             tracker.follow(session);
         });

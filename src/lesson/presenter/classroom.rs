@@ -31,7 +31,7 @@ impl LessonPresenter {
     }
 
     /// Whether marks are of no interest. A student can present their own attempt, and must then still be warned.
-    pub(super) fn is_demonstration(&self) -> bool {
+    pub(crate) fn is_demonstration(&self) -> bool {
         self.classroom.is_presenting && self.student().is_none()
     }
 
@@ -117,6 +117,9 @@ impl LessonPresenter {
     /// step cannot be completed any more, or an empty line.
     pub(crate) fn forward_line(&self, timeline: &Timeline) -> String {
         let flow = &self.guide.flow;
+        if self.is_blocked() {
+            return "again".into();
+        }
         let Some(evaluator) = flow.evaluator() else { return String::new() };
         match flow.phase() {
             Phase::Broken => return "again".into(),

@@ -40,6 +40,7 @@ impl Dialogue {
             points,
             most,
             challenges: Some(grade::Challenges::default()),
+            trials: (!score.passed()).then(grade::PartialCredit::default),
             has_ungraded_work: false,
         }
     }

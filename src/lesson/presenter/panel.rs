@@ -133,7 +133,9 @@ impl LessonPresenter {
             return self.incident_panel(dialogue);
         }
         let flow = &self.guide.flow;
+        let early_loss = self.early_loss(timeline);
         let (phase, mut blocks, mut actions) = match flow.phase() {
+            _ if early_loss.is_some() => self.setback(&early_loss.unwrap_or_default()),
             Phase::Intro => ("intro", parse(&self.greeting()), vec![Action::enter("start")]),
             Phase::Asks(index) => ("question", self.question_blocks(index), Vec::new()),
             Phase::Ready => {
@@ -143,10 +145,7 @@ impl LessonPresenter {
                 ("ready", vec![event, advice], vec![Action::enter("trigger")])
             }
             Phase::Works => ("task", self.task_blocks(timeline), self.task_actions()),
-            Phase::Broken => {
-                let failure = Block::note(Tone::Failure, String::new(), parse(&self.violation_text(timeline)));
-                ("failed", vec![failure], vec![Action::command("again").primary(true), Action::command("undo")])
-            }
+            Phase::Broken => self.setback(&self.violation_text(timeline)),
             Phase::Done => ("done", self.result_blocks(timeline), vec![Action::enter("continue")]),
             Phase::Over => {
                 let recap = Block::List(self.lesson_text.recap.iter().map(|fact| spans(fact)).collect());
@@ -190,6 +189,15 @@ impl LessonPresenter {
             blocks,
             actions,
         }
+    }
+
+    /// The phase, the blocks and the actions while something has to be taken back.
+    fn setback(&self, text: &str) -> (&'static str, Vec<Block>, Vec<Action>) {
+        if self.is_demonstration() {
+            return ("detour", vec![Block::note(Tone::Info, String::new(), parse(text))], Vec::new());
+        }
+        let actions = vec![Action::command("again").primary(true), Action::command("undo")];
+        ("failed", vec![Block::note(Tone::Failure, String::new(), parse(text))], actions)
     }
 
     pub(super) fn text(&self, text: Text) -> String {

@@ -120,7 +120,8 @@ impl LessonPresenter {
 
     /// Says that the attempt failed, and names what was lost or the rule that was violated.
     pub(super) fn violation_text(&self, timeline: &Timeline) -> String {
-        let mut text = format!("{}\n", self.message(t!(lesson_failed)));
+        let head = if self.is_demonstration() { t!(lesson_off_script) } else { t!(lesson_failed) };
+        let mut text = format!("{}\n", self.message(head));
         let Some(evaluator) = self.guide.flow.evaluator() else { return text };
         let Some((at, rule, observed)) = &evaluator.broken else { return text };
         let mut reasons: Vec<String> = evaluator.losses().iter().map(|loss| loss.render(self.locale)).collect();

@@ -1,5 +1,5 @@
-//! Explains the mistakes that Docker's own output leaves unclear: a second swarm, a command that comes too early, and one
-//! that never ends.
+//! Explains the mistakes that Docker's own output leaves unclear: a change between two steps, a second swarm, a command
+//! that comes too early, and one that never ends.
 
 use super::LessonPresenter;
 use crate::docker::command_named;
@@ -24,6 +24,21 @@ const STALL: Duration = Duration::from_secs(15);
 const FOREVER: Duration = Duration::from_minutes(5);
 
 impl LessonPresenter {
+    /// Names what the next step needs and has been lost, with the way back. The lesson does not go on while there is any.
+    pub(super) fn early_loss(&self, timeline: &Timeline) -> Option<String> {
+        let losses = self.guide.flow.early_losses(timeline.present());
+        if losses.is_empty() {
+            return None;
+        }
+        let advice = if self.is_demonstration() { t!(lesson_off_script) } else { t!(lesson_early_loss) };
+        Some(format!("{}\n", self.message(Text::join(losses.into_iter().chain([advice]), " "))))
+    }
+
+    /// Whether the student must take a change back before the next step.
+    pub(crate) fn is_blocked(&self) -> bool {
+        self.presented_loss.is_some()
+    }
+
     /// Names a swarm that the lesson does not ask for, and says how to dissolve it.
     pub(super) fn second_swarm(&self, timeline: &Timeline) -> Option<String> {
         let (flow, world) = (&self.guide.flow, timeline.present().world());

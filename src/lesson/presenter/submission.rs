@@ -3,7 +3,7 @@
 use super::{LessonPresenter, Next};
 use crate::i18n::{Text, t};
 use crate::lesson::Points;
-use crate::lesson::grade::{self, Challenges, Score};
+use crate::lesson::grade::{self, Challenges, PartialCredit, Score};
 
 impl LessonPresenter {
     /// What `swarmlab grade` would give a recording of the present. `points` are the course's, which an incident ignores.
@@ -11,7 +11,7 @@ impl LessonPresenter {
         let flow = &self.guide.flow;
         match &self.incident {
             Some(incident) => incident.score(),
-            None => Score::of(&grade::score(points, &flow.lesson, flow), Challenges::of(flow)),
+            None => Score::of(&grade::score(points, &flow.lesson, flow), Challenges::of(flow), PartialCredit::of(flow)),
         }
     }
 

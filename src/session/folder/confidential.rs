@@ -7,7 +7,7 @@ use super::{IGNORE_FILE, IgnoreRules, Manifest, descent, name_list, printable, s
 use crate::docker::compose::{self, Variables};
 use crate::i18n::{Text, t};
 use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
-use crate::session::{Directive, EditRequest, Input, Marker, Recording, TerminalId};
+use crate::session::{Directive, EditRequest, Entry, Input, Marker, Recording, TerminalId};
 use crate::swarm::filesystem::tree::{dir_prefix, normalize_path};
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -119,6 +119,26 @@ impl Recording {
     }
 }
 
+/// Scans the successive recordings of a session, but only after an import, an edit or the first read of a private file.
+#[derive(Default)]
+pub(crate) struct Scanner {
+    /// The inputs with content in the last scanned recording.
+    imports: Vec<Entry>,
+    found: Vec<String>,
+}
+
+impl Scanner {
+    /// See [`Recording::confidential_files`].
+    pub(crate) fn confidential_files(&mut self, recording: &Recording) -> &[String] {
+        let imports = recording.inputs.iter().filter(|it| matches!(it.input, Input::Put { .. } | Input::HandIn { .. }));
+        if imports.clone().ne(&self.imports) {
+            self.imports = imports.cloned().collect();
+            self.found = recording.confidential_files();
+        }
+        &self.found
+    }
+}
+
 /// Those of some text files, given by path, that a recording would name as confidential.
 #[cfg(feature = "native")]
 pub(crate) fn confidential_texts(texts: &BTreeMap<String, String>) -> BTreeSet<&str> {
@@ -140,7 +160,8 @@ fn confidential_among(mut files: Vec<Imported<'_>>, private: Manifests) -> Vec<S
         if descent(path).any(|step| kinds::is_among(split(step).1, "node_modules site-packages")) {
             continue;
         }
-        if looks_confidential(path, content) || secrets.contains(&normalize_path(path)) {
+        let original = kinds::original_of(path);
+        if looks_confidential(original, content) || secrets.contains(&normalize_path(original)) {
             named.insert(path.as_str());
         } else if let Some(part) = exclusions.excluded_part(path) {
             excluded.entry(part).or_default().insert(path);

@@ -72,8 +72,13 @@ impl IgnoreRules {
         }
     }
 
-    /// Whether a path is ignored, given that the folders above it are not.
+    /// Whether a path is ignored, given that the folders above it are not. Unlike in Git, so is the backup of such a file.
     pub(super) fn ignores(&self, path: &str) -> bool {
+        let original = kinds::original_of(path);
+        self.excludes(path) || (original != path && self.excludes(original))
+    }
+
+    fn excludes(&self, path: &str) -> bool {
         let path = format!("{}{path}", self.root);
         let decisive = self.files.iter().rev().find_map(|file| {
             let relative = path.strip_prefix(&file.folder)?;

@@ -137,7 +137,15 @@ fn has_key_name(path: &str) -> bool {
 /// Whether a file is named like a private key, or has one anywhere in it.
 pub(crate) fn holds_private_key(path: &str, content: &[u8]) -> bool {
     let text = decode(content);
-    has_key_name(path) || KEY_MARKERS.iter().any(|marker| text.contains(marker))
+    has_key_name(original_of(path)) || KEY_MARKERS.iter().any(|marker| text.contains(marker))
+}
+
+/// The file of which `NAME~` or `NAME~N` is a backup. Any other path stays as it is.
+pub(crate) fn original_of(mut path: &str) -> &str {
+    while let Some(original) = path.trim_end_matches(|c: char| c.is_ascii_digit()).strip_suffix('~') {
+        path = original;
+    }
+    path
 }
 
 pub(super) fn is_program(head: &[u8]) -> bool {

@@ -8,7 +8,7 @@ use crate::net::HostId;
 use crate::session::folder::confidential::NAMED_FILES;
 use crate::session::folder::manifest::MANIFEST_FILE;
 use crate::session::folder::pack::{Member, pack, unpack};
-use crate::session::folder::{name_list, printable};
+use crate::session::folder::{NAMED_PATHS, name_list, printable};
 use crate::session::{Recording, Session};
 use crate::swarm::filesystem::tree::{File, Tree, dir_prefix};
 use crate::swarm::filesystem::withheld::Access;
@@ -23,7 +23,26 @@ fn file_names(members: &[Member<'_>]) -> Option<Text> {
     name_list(&names, NAMED_FILES)
 }
 
+/// Whether unrelated folders often have a file of this name.
+fn is_boilerplate(name: &str) -> bool {
+    [".", "readme", "licen"].iter().any(|start| name.to_lowercase().starts_with(start))
+}
+
 impl Session {
+    /// The reason to refuse a packed folder, if it has nothing in common with the last import at `path`.
+    pub(crate) fn other_project(&self, path: &str, packed: &[u8]) -> Option<Text> {
+        let earlier = self.imports.imported.get(&dir_prefix(path))?;
+        let names =
+            Vec::from_iter(earlier.keys().filter(|name| !name.ends_with('/') && !is_boilerplate(name)).cloned());
+        for member in unpack(packed)?.iter().filter(|member| !member.path.ends_with('/')) {
+            if earlier.get(member.path).is_some_and(|old| !is_boilerplate(member.path) || self.has_content(old, member))
+            {
+                return None;
+            }
+        }
+        Some(t!(refresh_other_project, folder = printable(path), files = name_list(&names, NAMED_PATHS)?))
+    }
+
     /// Adds the content of the unread files at `path` to `recording`, which is this session's. Returns their names.
     ///
     /// A file is skipped if its size has changed, or if the past has tried to read it and so depends on its absence.
@@ -85,6 +104,12 @@ impl Session {
         notes.extend(file_names(&changed).map(|files| t!(refresh_changed, folder, files)));
         notes.extend(file_names(&added).map(|files| t!(refresh_added, folder, files)));
         notes.extend(file_names(&removed).map(|files| t!(refresh_removed, folder, files)));
+        if removed
+            .iter()
+            .any(|it| !it.path.ends_with('/') && self.imports.recorded.contains(&(dir_prefix(path) + it.path)))
+        {
+            notes.push(t!(refresh_removed_stay));
+        }
         let mut update = [removed, changed, added].concat();
         if !update.is_empty() {
             notes.extend(self.back_up_edits(path, &update, &earlier));

@@ -11,7 +11,7 @@ use crate::observe::nearest;
 use crate::session::replay::Script;
 use crate::session::shell::verb::SeekTarget;
 use crate::session::shell::{Verb, parse_script};
-use crate::session::{Entry, Input, Mark, Moment, Session, TerminalId};
+use crate::session::{Input, Mark, Moment, Session, TerminalId};
 use std::sync::Arc;
 
 /// Maximum number of Ctrl-C presses to return a terminal to its prompt. One is not enough when several commands are
@@ -25,7 +25,16 @@ impl Timeline {
         let message = self.run_travel_command(id, verb);
         let source = self.head.user_terminal().map(|terminal| terminal.id);
         self.reopen(&terminals[..=id.0], id, source);
-        message
+        let message = message?;
+        let discarded = match verb {
+            Verb::Undo | Verb::Fork => self.branches.last(),
+            Verb::Seek { to: SeekTarget::Mark(name) } if self.head.marks.iter().all(|mark| mark.name != *name) => {
+                self.branches.iter().find(|branch| branch.name == *name)
+            }
+            _ => None,
+        };
+        let notice = discarded.and_then(|branch| self.files_left_in(branch, id));
+        Ok(Text::join([message].into_iter().chain(notice), "\n"))
     }
 
     /// The host and width of each terminal of the present.
@@ -341,58 +350,12 @@ impl Timeline {
         let marks = self.head.marks.iter().map(|mark| mark.name.as_str());
         let names: Vec<&str> = marks.chain(self.branches.iter().map(|branch| branch.name.as_str())).collect();
         let hint = match nearest(name, names.iter().copied()) {
+            _ if name.starts_with("branch-") && self.branches.is_empty() => t!(travel_branches_closed),
             Some(near) => t!(session_did_you_mean, near),
             None if names.is_empty() => t!(travel_create_mark),
             None => t!(travel_known_marks, names = names.join(", ")),
         };
         Err(TravelError::NoMark { name: name.into(), hint: format!("; {}", hint.render(self.locale)) })
-    }
-
-    /// Undoes the last input that wrote something, and everything after it. Queries and rejected commands are
-    /// skipped. Returns the input's text and the name of the branch that holds the dropped future.
-    ///
-    /// # Errors
-    ///
-    /// Fails if there is nothing to undo, or while viewing the past.
-    pub fn undo(&mut self) -> Result<(String, String), TravelError> {
-        if self.is_read_only() {
-            return Err(TravelError::Past(self.now()));
-        }
-        let last_write = self.head.last_write();
-        let changes = |(number, entry): (usize, &Entry)| match &entry.input {
-            Input::Typed { .. } => last_write == Some(number),
-            Input::Put { .. } => true,
-            Input::HandIn { .. } => self.head.editing.saved_by(number).is_some(),
-            Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } => false,
-        };
-        let inputs = self.head.inputs.clone();
-        let Some(number) = (0..inputs.len()).rev().find(|number| changes((*number, &inputs[*number]))) else {
-            return Err(TravelError::NothingToUndo);
-        };
-        let Entry { at, input } = &inputs[number];
-        let text = match input {
-            Input::Typed { text, .. } => text.clone(),
-            Input::Put { path, .. } => format!("put ... as {path}"),
-            _ => self.head.editing.saved_by(number).map(|path| format!("edit {path}")).unwrap_or_default(),
-        };
-        let position = at.event + number as u64;
-        if position < self.first_position() || self.refusal_at(position).is_some() {
-            return Err(TravelError::NothingToUndo);
-        }
-        self.seek_position(position)?;
-        if let Some(view) = &mut self.view {
-            // Restore the time at which the line was typed, which may be long after the last event.
-            view.world.env.kernel.advance_to(at.at);
-        }
-        let branch = self.fork();
-        // Before a save, its editor was still open.
-        self.head.editing_terminals().into_iter().for_each(|id| self.head.interrupt(id));
-        Ok((text, branch))
-    }
-
-    /// The position at which the timeline starts.
-    fn first_position(&self) -> u64 {
-        self.checkpoints.numbers().next().unwrap_or(0)
     }
 
     /// Makes the viewed moment the present. Returns the name of the branch that holds the previous future.
@@ -461,6 +424,15 @@ impl Timeline {
             self.branches.remove(0);
         }
         name
+    }
+
+    /// Returns to an earlier copy of this timeline, and to the moment that it showed. The present becomes a branch.
+    pub(crate) fn return_to(&mut self, mut earlier: Self) {
+        earlier.set_locale(self.locale);
+        earlier.branches = std::mem::take(&mut self.branches);
+        earlier.branches_created = self.branches_created;
+        let later = std::mem::replace(self, earlier);
+        self.add_branch(later.head, self.session().moment(), later.journal);
     }
 
     /// Swaps the present with the named branch. Returns false if there is no such branch.

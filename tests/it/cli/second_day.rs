@@ -3,6 +3,7 @@
 
 mod attempts;
 mod splitting;
+mod surprises;
 
 use crate::support::root;
 use crate::support::sandbox::Sandbox;

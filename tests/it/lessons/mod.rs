@@ -1,6 +1,7 @@
 //! Lessons: the bundled solutions work, sessions can be resumed, and grades match what was done.
 
 mod authoring;
+mod between_steps;
 mod challenges;
 mod detours;
 mod dialogue;
@@ -10,6 +11,7 @@ mod grading;
 mod guidance;
 mod lms;
 mod long_attempts;
+mod partial_credit;
 mod presenting;
 mod recorded;
 mod roster;

@@ -116,8 +116,8 @@ fn a_service_that_only_an_earlier_file_had_does_not_count() {
     );
     let (sandbox, _) = hand_in("leftover", "rollback", "pause", &lines);
     let grade = graded(&sandbox, "s1.rec");
-    assert!(grade["state"] == "open" && grade["trials"][0]["passed"].is_null(), "{grade}");
-    assert_eq!(grade["trials"][0]["files"][0]["name"], "-");
+    assert!(grade["state"] == "open" && grade["trials"][0]["superseded"] == true, "{grade}");
+    assert_eq!(grade["trials"][0]["files"][0]["name"], "a.yml", "the trials must not run on the later file");
 }
 
 #[test]

@@ -83,6 +83,16 @@ fn attempts_of_71a8730_keep_their_grades_only_with_the_rules_of_their_model() {
     assert_grades_need_rules("71a8730", "1.9");
 }
 
+#[test]
+#[ignore = "slow"]
+fn a_setup_that_needs_the_earlier_links_keeps_its_grade_through_a_second_sitting() {
+    let sandbox = attempts("71a8730", "setup");
+    assert_eq!(grade(&sandbox, "slow-setup"), "passed,10,10");
+    sandbox.ok("play slow-setup.rec --plain", "save later.rec\n");
+    assert!(sandbox.read("later.rec").contains(&format!("model = \"{MODEL}\"")));
+    assert_eq!(grade(&sandbox, "later"), "passed,10,10");
+}
+
 fn assert_grades_need_rules(release: &str, model: &str) {
     let sandbox = attempts(release, "checks");
     for line in sandbox.read("grades.csv").lines() {
