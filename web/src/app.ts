@@ -154,7 +154,8 @@ export class App {
     const stacks = upload.stacks.map(([path]) => path);
     const paths = Object.keys({ ...upload.files, ...upload.withheld });
     const sharing = sharingActions(lab, paths);
-    if (!stacks.length) return notify(new Problem("uploaded", paths.join("\n")), "status", sharing);
+    // Only the task knows under which name a stack must be deployed.
+    if (!stacks.length || lab.lesson) return notify(new Problem("uploaded", paths.join("\n")), "status", sharing);
     const commands = stacks.map((path) => `docker stack deploy -c ~/${shellWord(path)} app`);
     const deploy = { message: "deploy_stack", run: () => lab.send({ run: commands.join("") }) };
     const drill = () =>

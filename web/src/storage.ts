@@ -30,7 +30,13 @@ export interface SavedLab extends Position {
   lesson?: string;
   student: string;
   progress: Progress | null;
-  score?: { passed: boolean; points: number; most: number; challenges?: { unaided: number; total: number } };
+  score?: {
+    passed: boolean;
+    points: number;
+    most: number;
+    challenges?: { unaided: number; total: number };
+    trials?: { passed: number; total: number };
+  };
   lastCommand?: string;
 }
 
@@ -79,6 +85,13 @@ export function progressIn(rows: SavedRow[]): (lesson: string) => Progress {
     const states = [read(`progress:${lesson}:${student()}`), ...own.map((attempt) => attempt.progress)];
     return PROGRESS.findLast((state) => states.includes(state)) ?? "new";
   };
+}
+
+/** The version that the student saved last, among the attempts that they have not finished. */
+export function unfinishedIn(rows: SavedRow[]): SavedLab | undefined {
+  const ids = rows.filter((row) => !["assisted", "done"].includes(row.progress)).flatMap((row) => row.versions);
+  const own = ids.flatMap((id) => savedLab(id) ?? []).filter((lab) => lab.lesson && lab.student === student());
+  return own.sort((one, other) => other.savedAt - one.savedAt)[0];
 }
 
 /** The stored value of a lab, even if it is damaged. */

@@ -23,6 +23,7 @@ saved_finished = Finished
 saved_open = In progress
 saved_points = { $points } of { $most } points
 saved_unaided = { $unaided } of { $total } unaided
+saved_trials = { $passed } of { $total } trials passed
 saved_versions = Other versions: { $count }
 saved_damaged = Damaged: { $title }
 saved_unreadable = This saved lab cannot be read.
@@ -169,6 +170,7 @@ unexpected = An unexpected error occurred.
 ## Demonstrations
 
 start_traffic = Break a swarm under traffic
+resume_attempt = Resume: { $title }
 title_traffic = A swarm under traffic
 presentations = Presentations
 demo_node-failure = Node failure

@@ -23,6 +23,7 @@ saved_finished = Завершено
 saved_open = Начато
 saved_points = баллы: { $points } из { $most }
 saved_unaided = самостоятельно: { $unaided } из { $total }
+saved_trials = пройдено испытаний: { $passed } из { $total }
 saved_versions = Другие версии: { $count }
 saved_damaged = Повреждено: { $title }
 saved_unreadable = Эту работу не удаётся прочитать.
@@ -169,6 +170,7 @@ unexpected = Произошла непредвиденная ошибка.
 ## Demonstrations
 
 start_traffic = Сломать кластер под нагрузкой
+resume_attempt = Вернуться: { $title }
 title_traffic = Кластер под нагрузкой
 presentations = Презентации
 demo_node-failure = Отказ узла

@@ -3,7 +3,9 @@
 import { Shapes } from "../diagram/Canvas";
 import { layOut } from "../diagram/layout";
 import type { Diagram, HostCard, TaskChip, TaskStatus } from "../generated";
+import { formatLink } from "../link";
 import { t } from "../messages";
+import type { SavedLab } from "../storage";
 import { Icon } from "../ui/Icon";
 
 const SIZE = { width: 470, height: 280 };
@@ -58,15 +60,24 @@ const SCENE: Diagram = {
   },
 };
 
-export const Hero = () => (
+/** `unfinished` is the attempt that a returning student is offered first. */
+export const Hero = ({ unfinished }: { unfinished: SavedLab | undefined }) => (
   <section class="hero">
     <div>
       <h1>{t("headline")}</h1>
       <p>{t("introduction")}</p>
-      <a class="button primary hero-start" href="#traffic">
-        <Icon name="play" />
-        {t("start_traffic")}
-      </a>
+      <div class="hero-actions">
+        {unfinished && (
+          <a class="button primary" id="resume" href={formatLink({ lab: unfinished.id })}>
+            <Icon name="course" />
+            {t("resume_attempt", { title: unfinished.title })}
+          </a>
+        )}
+        <a class={unfinished ? "button hero-start" : "button primary hero-start"} href="#traffic">
+          <Icon name="play" />
+          {t("start_traffic")}
+        </a>
+      </div>
     </div>
     <div class="diagram hero-picture" inert>
       <div class="diagram-canvas">

@@ -7,7 +7,7 @@ import { formatLink, randomSeed } from "../link";
 import { manualPage } from "../manual";
 import { t } from "../messages";
 import { PRESENTATIONS } from "../present/presentations";
-import { progressIn, student } from "../storage";
+import { progressIn, student, unfinishedIn } from "../storage";
 import { Button } from "../ui/Button";
 import { Icon, type IconName } from "../ui/Icon";
 import { Caption } from "./Caption";
@@ -35,7 +35,7 @@ export function Home({ app }: { app: App }) {
   const first = (state: string) => catalogue?.lessons.find(({ id }) => progress(id) === state)?.id;
   return (
     <main id="home">
-      <Hero />
+      <Hero unfinished={unfinishedIn(app.savedWork.value.rows)} />
       <nav class="cards">
         <Card name="course" icon="course" href={formatLink({ lesson: first("started") ?? first("new") ?? "1" })} />
         <Card name="incident" icon="alert" href="#lesson=incident-1" />

@@ -100,7 +100,8 @@ function result({ lesson, progress, score }: SavedLab): string[] {
   if (!lesson || !progress) return [];
   const isFinished = progress === "done" || progress === "assisted";
   const state = t(score?.passed ? "saved_passed" : isFinished ? "saved_finished" : "saved_open");
-  if (!score || (!score.points && !isFinished)) return [state];
+  const trials = score?.trials?.total ? [t("saved_trials", score.trials)] : [];
+  if (!score || (!score.points && !isFinished)) return [state, ...trials];
   const unaided = score.challenges?.total ? [t("saved_unaided", score.challenges)] : [];
-  return [state, t("saved_points", { points: score.points, most: score.most }), ...unaided];
+  return [state, t("saved_points", { points: score.points, most: score.most }), ...unaided, ...trials];
 }
