@@ -104,6 +104,7 @@ pub(crate) struct Picture {
     /// The votes on the questions of the current step, once all are answered.
     closed_polls: Vec<Poll>,
     slide: Option<SlideView>,
+    is_on_detour: bool,
     /// Set while a step names the Raft view.
     logs: Option<RaftLogs>,
     /// Set while a step names the Network view, and in the other steps of its lesson that name no view.
@@ -193,6 +194,7 @@ impl Lab {
             poll: self.poll(),
             closed_polls: self.closed_polls(),
             slide,
+            is_on_detour: self.is_on_detour(),
             logs: (view == Some(Tab::Raft)).then(|| RaftLogs::of(&cx)),
             overlays: overlay_detail(view, self.lesson())
                 .map(|detail| Inventory::of(cx.world, options).overlays(detail)),

@@ -5,6 +5,7 @@
 //! deterministic.
 
 mod controls;
+mod detour;
 mod editing;
 pub(super) mod graphical;
 mod hints;
@@ -73,6 +74,8 @@ pub struct Lab {
     pub(super) lesson: Option<LessonPane>,
     suspended: Option<Box<trial::SuspendedLab>>,
     narration: Narration,
+    /// Set while a presenter is away from the script.
+    departure: Option<Box<detour::Departure>>,
     footer: Footer,
     /// The open editor, which receives all keys.
     editor: Option<Box<Editor>>,
@@ -129,6 +132,7 @@ impl Lab {
             suspended: None,
             editor: None,
             narration: Narration::default(),
+            departure: None,
             changed: true,
         };
         lab.refresh();

@@ -449,7 +449,7 @@ event: string | null, poll: Poll | null,
 /**
  * The votes on the questions of the current step, once all are answered.
  */
-closedPolls: Array<Poll>, slide: SlideView | null,
+closedPolls: Array<Poll>, slide: SlideView | null, isOnDetour: boolean,
 /**
  * Set while a step names the Raft view.
  */

@@ -12,6 +12,18 @@ const DIALOG_MARGINS: u16 = 10;
 const MAX_TASK_COLUMNS: usize = 70;
 
 impl Lab {
+    /// Closes the editor, or warns of its unsaved text and returns false.
+    pub(super) fn close_saved_editor(&mut self) -> bool {
+        if self.has_unsaved_text() {
+            self.editor.iter_mut().for_each(|editor| editor.warn_of_unsaved_text());
+            return false;
+        }
+        if self.editor.is_some() {
+            self.serve_editor(Some(Request::Exit));
+        }
+        true
+    }
+
     /// Whether the editor holds text that has not been saved.
     pub(crate) fn has_unsaved_text(&self) -> bool {
         self.editor.as_ref().is_some_and(|editor| editor.is_modified())

@@ -22,7 +22,7 @@ impl Lab {
             _ => Vec::new(),
         };
         // A presentation is a replay, but its audience sees it for the first time.
-        let is_past = self.timeline.is_past() && !self.shows_slide();
+        let is_past = self.timeline.is_past() && self.narration.slides(&self.timeline).is_empty();
         Status {
             clock: self.clock.label(self.labels, is_past, self.is_waiting(), self.is_command_running()),
             time: format!("t={}", cx.time(self.views.snapshot.at)),
@@ -34,6 +34,7 @@ impl Lab {
     fn hints(&self, layout: &Layout) -> Vec<Hint> {
         let is_typing = self.focus == Focus::Prompt && !self.console.line.is_empty();
         let mut hints = match (self.focus, &self.lesson) {
+            _ if self.shows_slide() && self.is_on_detour() => Vec::new(),
             _ if self.shows_slide() => self.narration.hints(&self.keymap, &self.timeline, self.clock.running),
             (Focus::View, _) => {
                 let cx = views::Context { labels: self.labels, timeline: &self.timeline };
@@ -47,6 +48,9 @@ impl Lab {
         };
         if self.is_command_running() {
             hints.insert(0, Hint::new("Ctrl-C", t!(footer_interrupt)));
+        }
+        if self.offers_return() {
+            hints.insert(0, Hint::new("PgDn", t!(footer_return)));
         }
         if self.focus == Focus::Prompt {
             hints.push(Hint::new(&self.keymap.key_of(Action::Back), t!(footer_leave)));

@@ -47,6 +47,10 @@ impl Lab {
     /// The forward key of a presentation remote. In a lesson, it runs the next suggested command or continues.
     pub(crate) fn go_forward(&mut self) -> bool {
         self.changed = true;
+        if self.is_on_detour() {
+            self.return_to_script();
+            return true;
+        }
         if self.lesson.is_some() {
             return self.continue_lesson();
         }
@@ -55,6 +59,10 @@ impl Lab {
 
     /// Returns to the previous stop. Returns whether there is anything to present.
     pub(crate) fn go_back(&mut self) -> bool {
+        if self.is_on_detour() {
+            self.return_to_script();
+            return true;
+        }
         self.route_to_slide(&KeyEvent::new(KeyCode::PageUp, KeyModifiers::NONE))
     }
 

@@ -4,7 +4,7 @@ use super::{Focus, Lab, TerminalAction};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::tui::canvas::{Direction, DrawResult};
-use crate::tui::input::{KeyEvent, MouseButton, MouseEvent, MouseEventKind, without_altgr};
+use crate::tui::input::{KeyCode, KeyEvent, MouseButton, MouseEvent, MouseEventKind, without_altgr};
 use crate::tui::keymap::{self, Action};
 use crate::tui::pane::lesson::{Keyboard, LessonPane};
 use crate::tui::pane::popup::{ActionMenu, Help, Popup};
@@ -33,7 +33,7 @@ impl Lab {
             self.route_to_editor(&[*key]);
             return TerminalAction::Nothing;
         }
-        if self.route_to_lesson(key) || (self.shows_slide() && self.route_to_slide(key)) {
+        if self.route_to_detour(key) || self.route_to_lesson(key) || (self.shows_slide() && self.route_to_slide(key)) {
             self.forget_word();
             return TerminalAction::Nothing;
         }
@@ -158,7 +158,7 @@ impl Lab {
             Action::Earlier => self.seek(self.timeline.now() - JUMP),
             Action::Later => self.seek(self.timeline.now() + JUMP),
             Action::Now => self.seek_present(),
-            Action::Undo => self.undo(),
+            Action::Undo => self.off_script(Self::undo),
             Action::Fork => self.fork(),
             Action::Mark => self.mark(),
             Action::Mouse => {
@@ -266,6 +266,12 @@ impl Lab {
             Focus::View if self.views.selected().is_some() => Keyboard::Selection,
             Focus::View => Keyboard::View,
         };
+        if keyboard == Keyboard::Typing
+            && matches!(key.code, KeyCode::Char(' ') | KeyCode::Enter)
+            && let Some(word) = pane.reclaim_letters(self.console.line.text(), super::word::is_command)
+        {
+            self.console.line = word.as_str().into();
+        }
         match pane.key(key, keyboard, &self.keymap, &self.timeline) {
             Response::Ignored => return false,
             Response::Handled => {}

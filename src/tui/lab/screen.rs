@@ -25,6 +25,7 @@ impl Lab {
             is_focused: self.focus == Focus::Prompt,
             is_busy: self.is_command_running(),
             in_lesson: self.lesson.is_some(),
+            is_on_detour: self.is_on_detour(),
         }
     }
 

@@ -105,7 +105,7 @@ impl Lab {
                 self.interrupt();
             }
             self.clock.run_for_command = true;
-        } else if matches!(lesson.presenter.guide.flow.phase(), Phase::Asks(_)) {
+        } else if matches!(lesson.presenter.guide.flow.phase(), Phase::Asks(_)) && !lesson.presenter.is_blocked() {
             self.lesson.iter_mut().for_each(|lesson| lesson.pass_question(&mut self.timeline));
             self.refresh();
         } else {
@@ -113,7 +113,7 @@ impl Lab {
             if line.is_empty() {
                 return self.handle_lesson_input("");
             }
-            self.enter(&line);
+            self.enter_line(&line, true);
         }
         true
     }
@@ -147,7 +147,9 @@ impl Lab {
         let Some(lesson) = &mut self.lesson else { return false };
         let forks = self.timeline.fork_count();
         let before = lesson.presenter.guide.flow.phase();
+        let position = lesson.presenter.position();
         let consumed = lesson.handle_line(&mut self.timeline, text);
+        let has_moved = lesson.presenter.position() != position;
         let phase = lesson.presenter.guide.flow.phase();
         if phase != before {
             self.console.close_pager();
@@ -155,6 +157,9 @@ impl Lab {
         if phase != before && phase == Phase::Over && !lesson.presenter.has_panel() {
             // The pane breaks a long link across lines, so the wider console repeats it.
             lesson.links().iter().for_each(|link| self.console.print(&format!("{link}\n")));
+        }
+        if has_moved || self.timeline.fork_count() != forks {
+            self.set_departure(None);
         }
         if self.timeline.fork_count() != forks {
             // The step was restarted, so discard the later history and output.
@@ -174,5 +179,6 @@ impl Lab {
         if let Some(lesson) = &mut self.lesson {
             self.console.set_evidence(lesson.update(&mut self.timeline, width, is_idle));
         }
+        self.accept_solved_challenge();
     }
 }

@@ -115,6 +115,9 @@ impl Lab {
     }
 
     pub(in crate::tui) fn undo(&mut self) {
+        if self.narration.is_presentation() && !self.has_own_change() {
+            return self.return_to_script();
+        }
         match self.timeline.undo() {
             Ok((line, branch)) => {
                 self.after_rewrite();
@@ -122,16 +125,30 @@ impl Lab {
                 let message = self.labels.render(&t!(ui_undone, line, branch));
                 // The next key clears the status line, and it comes at once if `u` began the word `undo`.
                 self.console.print(&format!("{message}\n"));
+                self.print_reverted_files();
                 self.footer.message = Some(message);
             }
             Err(error) => self.footer.message = Some(self.timeline.error_message(&error, self.labels.locale())),
         }
     }
 
+    pub(super) fn print_reverted_files(&mut self) {
+        if let Some(notice) = self.timeline.reverted_files(self.terminal) {
+            self.console.print(&self.labels.render(&notice.line()));
+        }
+    }
+
     pub(in crate::tui) fn fork(&mut self) {
+        self.off_script(Self::start_branch);
+    }
+
+    fn start_branch(&mut self) {
         if let Some(refusal) = self.timeline.fork_refusal() {
             self.footer.message = Some(self.labels.render(&refusal));
             return;
+        }
+        if let Some(position) = self.narration.position_before_script(&self.timeline) {
+            self.seek_position(position);
         }
         let session = self.timeline.session();
         let is_idle = session.terminals().get(self.terminal.0).is_some_and(|terminal| terminal.is_idle());
@@ -144,7 +161,11 @@ impl Lab {
             branch
         };
         self.after_rewrite();
-        self.footer.message = Some(self.labels.render(&t!(ui_forked, branch)));
+        // A presenter needs the row for the key that returns.
+        if !self.has_script() {
+            self.print_reverted_files();
+            self.footer.message = Some(self.labels.render(&t!(ui_forked, branch)));
+        }
     }
 
     pub(in crate::tui) fn mark(&mut self) {

@@ -8,7 +8,6 @@ use super::{Focus, Lab};
 use crate::i18n::t;
 use crate::lesson::{OpenTrial, TrialInput};
 use crate::session::{TerminalId, Timeline};
-use crate::tui::pane::editor;
 use crate::tui::pane::lesson::LessonPane;
 use crate::tui::pane::views::ViewPane;
 use std::mem::replace;
@@ -47,11 +46,8 @@ impl Lab {
 
     fn show_trial(&mut self, OpenTrial { number, mut timeline, terminal }: OpenTrial) {
         // The page can ask for a trial while the editor is open.
-        if self.has_unsaved_text() {
-            return self.editor.iter_mut().for_each(|editor| editor.warn_of_unsaved_text());
-        }
-        if self.editor.is_some() {
-            self.serve_editor(Some(editor::Request::Exit));
+        if !self.close_saved_editor() {
+            return;
         }
         self.leave_trial();
         let Some(lesson) = self.lesson.take() else { return };

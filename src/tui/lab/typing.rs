@@ -4,7 +4,7 @@ use crate::docker::TERMINAL;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::lesson::LessonPresenter;
-use crate::session::{EnterOutcome, Session, Stop, TerminalId, TravelError, is_immediate};
+use crate::session::{EnterOutcome, Session, Stop, TerminalId, TravelError, is_immediate, lets_time_pass};
 use crate::tui::lab::{Lab, TerminalAction};
 use crate::tui::pane::popup::Popup;
 
@@ -41,6 +41,14 @@ impl Lab {
 
     /// Runs a line at the prompt.
     pub fn enter(&mut self, text: &str) -> TerminalAction {
+        let presenter = if self.has_script() { self.lesson() } else { None };
+        let offer = presenter.and_then(|presenter| presenter.offer(&self.timeline));
+        let is_scripted = offer.is_some_and(|line| line.split_whitespace().eq(text.split_whitespace()));
+        self.enter_line(text, is_scripted)
+    }
+
+    /// Runs a line at the prompt. `is_scripted` says that it is the next one of a presented lesson.
+    pub(super) fn enter_line(&mut self, text: &str, is_scripted: bool) -> TerminalAction {
         self.forget_word();
         self.print_journal();
         // The help covers the lesson, which must not go on unseen.
@@ -60,9 +68,17 @@ impl Lab {
         if let Some(action) = self.enter_for_lesson(text) {
             return action;
         }
+        if is_scripted { self.enter_for_lab(text) } else { self.off_script(|lab| lab.enter_for_lab(text)) }
+    }
+
+    fn enter_for_lab(&mut self, text: &str) -> TerminalAction {
         self.console.close_pager();
         if text.trim() == "fork" && !self.is_restricted() && self.timeline.fork_refusal().is_none() {
             self.fork();
+            return TerminalAction::Nothing;
+        }
+        if text.trim() == "undo" && self.narration.is_presentation() {
+            self.undo();
             return TerminalAction::Nothing;
         }
         if !self.is_command_running() {
@@ -122,6 +138,15 @@ impl Lab {
 
     /// Runs a line at an idle terminal.
     fn start_line(&mut self, terminal: TerminalId, text: &str) -> TerminalAction {
+        // A stop is a moment of a replay, in which time could otherwise pass only with the script's next steps.
+        if self.narration.is_presentation()
+            && self.timeline.is_past()
+            && self.timeline.fork_refusal().is_none()
+            && lets_time_pass(text)
+        {
+            self.fork();
+            return self.start_line(self.terminal, text);
+        }
         let echo = self.console.echo(self.timeline.prompt(terminal).to_string(), text);
         self.console.close_pager();
         if terminal == self.terminal && !text.trim().is_empty() {
@@ -156,6 +181,11 @@ impl Lab {
                 Some(suggestion) => {
                     self.console.print(&echo);
                     self.print_notice(&suggestion);
+                }
+                // To a presenter, a stop is not the past, and one key takes the command back.
+                None if self.narration.is_presentation() => {
+                    self.fork();
+                    return self.start_line(self.terminal, text);
                 }
                 None => {
                     self.popup = Some(Popup::Fork(text.to_owned()));

@@ -62,6 +62,7 @@ struct Before {
     clock: Clock,
     type_ahead: Vec<String>,
     moment: Moment,
+    is_on_detour: bool,
 }
 
 enum Moment {
@@ -78,7 +79,7 @@ fn letter_of(key: &KeyEvent) -> Option<char> {
     }
 }
 
-fn is_command(text: &str) -> bool {
+pub(super) fn is_command(text: &str) -> bool {
     command_words().any(|word| word == text) || crate::shell::provides(text)
 }
 
@@ -285,7 +286,13 @@ impl Lab {
             Moment::Present
         };
         let type_ahead = self.console.type_ahead.clone();
-        let mut before = Before { selection: self.views.selection(), clock: self.clock, type_ahead, moment };
+        let mut before = Before {
+            selection: self.views.selection(),
+            clock: self.clock,
+            type_ahead,
+            moment,
+            is_on_detour: self.is_on_detour(),
+        };
         let result = self.act(action);
         if !rewrites(action) && self.timeline.session().position() == position {
             before.moment = Moment::Unchanged;
@@ -344,6 +351,9 @@ impl Lab {
         }
         if has_moved {
             self.console.type_ahead = before.type_ahead;
+        }
+        if !before.is_on_detour {
+            self.set_departure(None);
         }
         self.clock = before.clock;
         self.views.restore_selection(before.selection);

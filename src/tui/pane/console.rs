@@ -80,6 +80,8 @@ pub struct Context {
     /// A command is running.
     pub is_busy: bool,
     pub in_lesson: bool,
+    /// PageDown returns to a presentation, and does not scroll.
+    pub is_on_detour: bool,
 }
 
 /// A typed command in the output.

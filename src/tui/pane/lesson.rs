@@ -45,6 +45,7 @@ pub(in crate::tui) enum Request {
     Say(String),
 }
 
+#[derive(Clone)]
 pub(in crate::tui) struct LessonPane {
     pub presenter: LessonPresenter,
     pages: Pages,
@@ -55,6 +56,8 @@ pub(in crate::tui) struct LessonPane {
     /// When presenting, the votes on the open question.
     votes: Option<Vec<Vote>>,
     polls: Vec<ClosedPoll>,
+    /// The presenter is typing commands of their own, so a letter is not a vote.
+    pub is_on_detour: bool,
     /// Quit was pressed once, and a second press confirms it.
     quit_requested: bool,
 }
@@ -70,6 +73,7 @@ impl LessonPane {
             wait_tried: timeline.present().done(),
             votes: None,
             polls: Vec::new(),
+            is_on_detour: false,
             quit_requested: false,
         }
     }
@@ -87,6 +91,14 @@ impl LessonPane {
     pub fn translate(&mut self, text: Arc<LessonText>, locale: Locale, timeline: &Timeline) {
         self.presenter.translate(text, locale);
         self.show_step(timeline);
+    }
+
+    /// Returns to an earlier copy of this pane, whose timeline has been restored.
+    pub fn return_to(&mut self, earlier: Self, timeline: &Timeline) {
+        let later = std::mem::replace(self, earlier);
+        if self.presenter.display_like(&later.presenter) {
+            self.show_step(timeline);
+        }
     }
 
     /// Sets what the last screen says about handing in. Returns whether the text has changed.
@@ -159,6 +171,7 @@ impl LessonPane {
         match self.presenter.position().1 {
             _ if timeline.is_past() => vec![Hint::new("seek now", t!(ui_key_now))],
             _ if self.pages.has_more(area) => vec![Hint::new("Enter", t!(footer_more))],
+            _ if self.presenter.is_blocked() => vec![Hint::new("again", t!(footer_revert))],
             Phase::Intro | Phase::Ready | Phase::Done => vec![Hint::new("Enter", t!(footer_continue))],
             Phase::Asks(_) => vec![Hint::new("Enter", t!(footer_answer))],
             // The student is meant to recall the commands, so Tab is not advertised.

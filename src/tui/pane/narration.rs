@@ -94,6 +94,16 @@ impl Narration {
         if self.is_scenario_run(timeline) { &self.slides } else { &[] }
     }
 
+    /// The position before the scenario's first command, while the title is shown. That command has begun by then.
+    pub fn position_before_script(&self, timeline: &Timeline) -> Option<u64> {
+        let session = timeline.session();
+        if timeline.now() != Time::ZERO || self.slides(timeline).first()?.position <= session.position() {
+            return None;
+        }
+        let index = session.inputs().iter().position(|entry| matches!(entry.input, Input::Typed { .. }))?;
+        Some(session.inputs()[index].at.event + index as u64)
+    }
+
     fn next_stop(&self, timeline: &Timeline) -> Option<&Slide> {
         self.slides(timeline).iter().find(|slide| slide.position > timeline.session().position())
     }

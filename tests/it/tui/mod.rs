@@ -1,6 +1,7 @@
 //! The terminal UI: snapshots at several sizes, key bindings, random input and restoring the terminal.
 
 mod classroom;
+mod detours;
 mod editor;
 mod lesson_panel;
 mod lesson_screens;

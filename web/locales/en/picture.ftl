@@ -112,6 +112,7 @@ lane_requests = { $served } served, { $failed } failed
 
 present_console = Console
 present_leave = Stop presenting
+present_return = Back to the script (PageDown)
 votes = Votes
 votes_for = Votes for { $letter }
 votes_add = Add a vote for { $letter }

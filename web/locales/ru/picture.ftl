@@ -113,6 +113,7 @@ lane_requests = Успешно: { $served }, ошибок: { $failed }
 
 present_console = Консоль
 present_leave = Завершить показ
+present_return = К сценарию (PageDown)
 votes = Голосование
 votes_for = Голосов за { $letter }
 votes_add = Добавить голос за { $letter }

@@ -6,6 +6,7 @@ import type { Input } from "../generated";
 import type { Lab } from "../lab/lab";
 import { Stage } from "../lab/Stage";
 import { t } from "../messages";
+import { Button } from "../ui/Button";
 import { Icon } from "../ui/Icon";
 import { Slide } from "./Slide";
 import { PollResult, Votes } from "./Votes";
@@ -14,7 +15,7 @@ import "./present.css";
 /** What a key of a presentation remote does. */
 function remoteInput(lab: Lab, isForward: boolean): Input {
   const picture = lab.picture.value;
-  if (picture?.slide) return isForward ? "forward" : "back";
+  if (picture?.slide || picture?.isOnDetour) return isForward ? "forward" : "back";
   if (!isForward) return { picture: "previousEvent" };
   return lab.lessonView.value?.past === false ? "forward" : { picture: "nextEvent" };
 }
@@ -41,7 +42,7 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
     // Presentation remotes send Page Up and Page Down. The diagram and the timeline use these keys themselves,
     // but a click on them must not stop a slide show or a lesson.
     const onRemote = (event: KeyboardEvent) => {
-      const isShow = lab.picture.value?.slide || lab.lessonView.value;
+      const isShow = lab.picture.value?.slide || lab.picture.value?.isOnDetour || lab.lessonView.value;
       const own = isShow ? ".editor, dialog" : ".diagram, .timeline-track, .editor";
       const isOwn = event.target instanceof Element && event.target.closest(own);
       if (isOwn || !["PageUp", "PageDown"].includes(event.key)) return;
@@ -59,6 +60,10 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
     };
   }, [lab]);
 
+  // The console takes the slide's place for as long as a detour lasts.
+  const isOnDetour = picture?.isOnDetour ?? false;
+  useLayoutEffect(() => setShowsConsole(isOnDetour || lab.lessonView.value !== null), [lab, isOnDetour]);
+
   // Without a diagram, as in an incident, the console is all there is to show.
   const hasConsole = showsConsole || !picture || lab.editor.value !== null;
   const slide = !hasConsole && picture?.slide;
@@ -70,6 +75,7 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
         <p class="present-caption" aria-live="polite">
           {!slide && picture?.step}
         </p>
+        {isOnDetour && <Button class="primary" label={t("present_return")} onClick={() => lab.send("forward")} />}
         <button
           type="button"
           class="button quiet"

@@ -41,6 +41,9 @@ impl Lab {
         if let Some(lesson) = &mut self.lesson {
             lesson.set_presenting(on);
         }
+        if !on && self.lesson().is_some() {
+            self.set_departure(None);
+        }
     }
 
     pub(in crate::tui) fn poll(&self) -> Option<Poll> {

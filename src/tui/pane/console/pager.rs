@@ -64,6 +64,11 @@ fn search_in(line: &str) -> Option<&str> {
     (!query.split(' ').next().unwrap_or_default().contains('/')).then(|| query.trim())
 }
 
+/// The rows of output in a pane of this height.
+fn page_rows(height: u16) -> usize {
+    usize::from(height).saturating_sub(CHROME_ROWS).max(1)
+}
+
 /// The part of the output that the pane shows.
 pub(super) struct Window<'a> {
     pub output: &'a Scrollback,
@@ -96,6 +101,7 @@ impl Pager {
     /// The keys to show beside the position.
     pub(super) fn keys(&self, cx: Context) -> Text {
         match self.found {
+            _ if cx.is_on_detour => t!(pager_keys_detour),
             Some(_) => t!(pager_keys_found),
             // Enter belongs to the lesson.
             None if cx.in_lesson => t!(pager_keys_lesson),
@@ -161,6 +167,12 @@ impl Console {
         }
     }
 
+    /// Whether a pane of this height can scroll down.
+    pub fn has_rows_below(&self, cx: Context, height: u16) -> bool {
+        let window = self.window(cx, page_rows(height));
+        window.span().end < window.output.rows.len()
+    }
+
     /// Pages the output of a command that is about to start.
     pub fn open_pager(&mut self, command: &str) {
         self.pager = Some(Pager::new(command));
@@ -174,7 +186,7 @@ impl Console {
 
     /// Scrolls or searches the output in a pane of this height.
     pub(super) fn scroll(&mut self, cx: Context, key: &KeyEvent, height: u16) -> Response<Request> {
-        let page = usize::from(height).saturating_sub(CHROME_ROWS).max(1);
+        let page = page_rows(height);
         let window = self.window(cx, page);
         let Window { output, pager, .. } = window;
         let first = window.span().start;

@@ -11,7 +11,7 @@ use ratatui::layout::Rect;
 const MAX_KEPT_LINES: usize = 11;
 
 /// The text that a lesson shows.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Pages {
     pub text: String,
     /// The first line that is shown.
@@ -69,7 +69,9 @@ impl Pages {
         let title = if heading.is_empty() { &presenter.words().title } else { &heading };
         let border = match presenter.position().1 {
             _ if self.past_frame.is_some() || presenter.is_incident() => StyleRole::Line,
+            _ if presenter.is_blocked() => StyleRole::Waiting,
             Phase::Done => StyleRole::Good,
+            Phase::Broken if presenter.is_demonstration() => StyleRole::Waiting,
             Phase::Broken => StyleRole::Bad,
             _ => StyleRole::Line,
         };

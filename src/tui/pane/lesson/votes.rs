@@ -24,7 +24,7 @@ pub(super) enum Vote {
 }
 
 /// The final votes on a prediction, with the indexes of its step and of the prediction.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct ClosedPoll {
     step: usize,
     prediction: usize,
@@ -67,6 +67,9 @@ impl LessonPane {
 
     /// The votes for each option, while a question is open to the audience.
     pub fn vote_counts(&self) -> Option<Vec<usize>> {
+        if self.is_on_detour || self.presenter.is_blocked() {
+            return None;
+        }
         let flow = &self.presenter.guide.flow;
         let Phase::Asks(index) = flow.phase() else { return None };
         Some(tally(self.votes.as_ref()?, flow.step()?.predictions.get(index)?.options.len()))
@@ -94,9 +97,28 @@ impl LessonPane {
             KeyCode::PageDown => return Response::Request(Request::Forward),
             _ => return Response::Ignored,
         }
-        let counts = t!(lesson_votes, tally = histogram(&tally(votes, counts.len())));
-        let text = Text::join([counts, t!(lesson_vote_keys)], "   ");
-        Response::Request(Request::Say(text.render(self.presenter.locale())))
+        self.tally_line().map_or(Response::Handled, |line| Response::Request(Request::Say(line)))
+    }
+
+    /// The status line of an open poll.
+    pub fn tally_line(&self) -> Option<String> {
+        let counts = t!(lesson_votes, tally = histogram(&self.vote_counts()?));
+        Some(Text::join([counts, t!(lesson_vote_keys)], "   ").render(self.presenter.locale()))
+    }
+
+    /// Takes back the last votes if they were the first letters of a command, as in `curl`. Returns the whole word.
+    pub fn reclaim_letters(&mut self, rest: &str, is_command: fn(&str) -> bool) -> Option<String> {
+        self.vote_counts()?;
+        let votes = self.votes.as_mut()?;
+        let mut word = rest.to_owned();
+        let mut kept = votes.len();
+        while !is_command(&word) {
+            kept = kept.checked_sub(1)?;
+            let Vote::Option(option) = votes[kept] else { return None };
+            word.insert(0, letter(option));
+        }
+        votes.truncate(kept);
+        Some(word)
     }
 
     /// Sets the total of an option of the open question.
