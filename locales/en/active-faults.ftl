@@ -65,6 +65,7 @@ partition_side = Side { $side } ({ $hosts }) has { $managers } of { $total } { $
    *[false] { "" }
 }.
 partition_no_majority = No side has the quorum.
+partition_side_disconnected = They are not connected well enough to use their majority.
 partition_headline = Network partition: side { $side } ({ $hosts }) has the quorum.
 partition_headline_none = Network partition: no side has the quorum.
 next_heal_partition = End the partition:

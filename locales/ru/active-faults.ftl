@@ -55,6 +55,7 @@ partition_side = Сторона { $side } ({ $hosts }): { $stopped ->
    *[false] { "" }
 }.
 partition_no_majority = Кворума нет ни у одной.
+partition_side_disconnected = Большинство есть, но между ними нет надёжной связи.
 partition_headline = Сеть разделена: кворум у стороны { $side } ({ $hosts }).
 partition_headline_none = Сеть разделена: кворума нет ни у одной стороны.
 next_heal_partition = Соедините сеть:

@@ -8,6 +8,7 @@ use super::pattern::find;
 use crate::support::full_run;
 use std::collections::{BTreeMap, BTreeSet};
 use swarmlab::engine::{Duration, Seed, Stream};
+use swarmlab::net::{HostId, Net};
 use swarmlab::observe::why::Fact;
 use swarmlab::observe::{View, WorldView};
 use swarmlab::swarm::world::World;
@@ -96,11 +97,18 @@ fn replicas(world: &World, name: &str) -> (usize, usize) {
     (running.map(|task| &task.name).collect::<BTreeSet<_>>().len(), desired)
 }
 
+/// The manual's rule: the port is open, the loss is below 30 % and the round trip below 2 s.
+fn counts_for_quorum(net: &Net, a: HostId, b: HostId) -> bool {
+    let link = net.link(a, b);
+    let is_open = net.passable(a, b, 2377) && net.passable(b, a, 2377);
+    a == b || (is_open && link.loss_per_million < 300_000 && link.latency < Duration::from_secs(1))
+}
+
 /// The size of the largest group of running managers around one of `centres`.
 fn group(world: &World, centres: impl Fn(&str) -> bool) -> usize {
     let raft = WorldView(world).raft();
     let up = || raft.members.iter().filter(|member| member.up).map(|member| world.host_named(&member.name).unwrap());
-    let talk = |a, b| a == b || (world.env.net.passable(a, b, 2377) && world.env.net.passable(b, a, 2377));
+    let talk = |a, b| counts_for_quorum(&world.env.net, a, b);
     up().filter(|a| centres(world.env.name(*a))).map(|a| up().filter(|b| talk(a, *b)).count()).max().unwrap_or(0)
 }
 

@@ -42,6 +42,15 @@ fn the_sides_their_managers_and_the_working_prompt_are_named() {
 }
 
 #[test]
+fn a_side_with_most_managers_and_no_quorum_has_a_reason() {
+    let mut lab = WhyHarness::swarm(1, 3, 2);
+    lab.run("partition m1 w1 | m2 m3 w2; wait 1s");
+    assert!(stated(&lab.assessment().facts(), "partition_side_disconnected").is_none());
+    lab.run("link m2 m3 loss=40%; wait 1s");
+    assert!(stated(&lab.assessment().facts(), "partition_side_disconnected").is_some());
+}
+
+#[test]
 #[ignore = "slow"]
 fn a_write_succeeds_exactly_where_why_says_that_it_will() {
     for seed in 1..=seeds().min(100) {

@@ -43,6 +43,9 @@ impl Partition {
             let members = cx.raft_members.iter().filter(|member| topology.side_of(member.host.id) == Some(side));
             let stopped = members.count() > managers;
             sentences.push(t!(partition_side, side = side_name(side), hosts, managers, total, stopped, quorum));
+            if !quorum && managers >= cx.quorum.needed() {
+                sentences.push(t!(partition_side_disconnected));
+            }
         }
         if majority.is_none() {
             sentences.push(t!(partition_no_majority));
