@@ -232,7 +232,7 @@ impl<'a> Grader<'a> {
             restored.remarks.extend(reason_for_zero(recording, &restored.flow));
         }
         let mut remarks = restored.remarks(self.locale);
-        remarks.extend(trials.iter().filter_map(|step| step.remark(self.locale)));
+        remarks.extend(trials.iter().filter_map(|step| step.remark(grade.points, self.locale)));
         Ok(Attempt {
             file: file.to_owned(),
             remarks,

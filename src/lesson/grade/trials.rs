@@ -100,13 +100,15 @@ impl StepTrials {
         }
     }
 
-    /// Why the step has no points: the failed trials or what kept them from running, and the error of a rejected file.
-    pub(super) fn remark(&self, locale: Locale) -> Option<String> {
+    /// Names the failed trials, or the error of a rejected file. If the attempt has no `points`, trials that never ran
+    /// are explained too.
+    pub(super) fn remark(&self, points: u32, locale: Locale) -> Option<String> {
         let mut sentences = vec![self.summary().render(locale)];
         sentences.extend(self.results.iter().filter_map(|row| row.account.first().cloned()));
         let error = self.files.last().and_then(|file| file.error.as_deref());
         sentences.extend(error.map(|error| t!(grade_deploy_failed, error).render(locale)));
-        (self.passed != Some(self.total)).then(|| sentences.join(" "))
+        let has_reason = sentences.len() > 1 || points == 0;
+        (has_reason && self.passed != Some(self.total)).then(|| sentences.join(" "))
     }
 }
 
