@@ -13,6 +13,7 @@ use crate::session::{Recording, Session, VAGRANT_FOLDER};
 use crate::store::{Autosave, Backend, DataFolder, Files, Listing, RealDisk, Store};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -203,7 +204,10 @@ impl Saver {
         self.autosave.checkpoint(session, presenter);
         let mut notices = Vec::from_iter(self.autosave.take_notices().into_iter().map(|notice| notice.text()));
         // A file that is written on exit gets its warning then.
-        if !matches!(self.on_exit, OnExit::Write(_)) || self.autosave.file().is_none() {
+        let is_due_later = matches!(self.on_exit, OnExit::Write(_)) && self.autosave.file().is_some();
+        // In a terminal, an earlier warning may have scrolled away. A script's output still has it.
+        let is_in_output = self.autosave.has_warned_of_file() && !std::io::stdin().is_terminal();
+        if !is_due_later && !is_in_output {
             let warning = self.autosave.confidentiality_warning(session);
             notices.extend(warning.filter(|warning| !notices.contains(warning)));
         }

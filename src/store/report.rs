@@ -203,6 +203,11 @@ impl Autosave {
         Some(t!(play_displaced, file = quote(&record.shown()), backup = quote(&backup), shares))
     }
 
+    /// Whether a notice has named the confidential-looking files in the file of `--record`.
+    pub(crate) fn has_warned_of_file(&self) -> bool {
+        self.file.as_ref().is_some_and(|file| file.warning.is_some())
+    }
+
     /// Names the confidential-looking files in the file of `--record`, or else in the saved entry.
     pub(crate) fn confidentiality_warning(&self, session: &Session) -> Option<Text> {
         if let Some(file) = &self.file {

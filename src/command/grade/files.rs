@@ -85,7 +85,7 @@ fn reason_to_skip(path: &Path, name: &str, depth: usize) -> Option<String> {
         _ if path.is_dir() => return (depth >= MAX_DEPTH).then(|| format!("more than {MAX_DEPTH} folders deep")),
         _ if !path.is_file() => "a broken link or a special file",
         _ if has_extension(path, "rec") => return None,
-        _ if crate::session::folder::kinds::original_of(&name) != name => {
+        _ if crate::session::folder::kinds::original_of(name) != name => {
             "a backup of an earlier attempt; to grade it, name it on the command line"
         }
         _ if is_archive(path) => UNPACK,

@@ -50,8 +50,24 @@ fn a_backup_is_as_private_as_its_original() {
     assert_eq!(sandbox.read("app/local.conf~"), "DUMMY_real\n");
     sandbox.ok(CONTINUE, "true\n");
     assert!(!sandbox.read("app/week.rec").contains("DUMMY"));
-    let errors = sandbox.run(CONTINUE, "true\ncat /vagrant/local.conf~\nno-such-command\n").stderr;
-    assert_has(errors.lines().last().unwrap(), "local.conf~");
+    let errors = sandbox.run(CONTINUE, "true\ncat /vagrant/local.conf~\n").stderr;
+    assert!(errors.lines().any(|line| line.contains("week.rec") && line.contains("local.conf~")), "{errors}");
+}
+
+#[test]
+#[cfg(unix)]
+#[ignore = "slow"]
+fn confidential_files_are_named_after_the_screen_has_closed() {
+    let sandbox = project("closing-warning");
+    let args = ["--share", "app", "--record", "week.rec"];
+    let terminal = crate::support::terminal::Pty::spawn(true, &sandbox.0, &sandbox.0, &args);
+    terminal.wait_for_text("s$");
+    terminal.send("cat /vagrant/.env.production\r");
+    terminal.wait_for_text("confidential");
+    terminal.send("exit\r");
+    terminal.wait_for_main_screen();
+    terminal.wait_for_text("confidential");
+    assert_has(&terminal.text().replace('\n', ""), ".env.production");
 }
 
 #[test]
