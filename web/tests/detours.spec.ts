@@ -43,6 +43,8 @@ test("an assignment keeps its credit through a restart, and is offered on the ne
   await expect(page.locator(".hero-start")).toBeVisible();
   await drop(page, inRepository("examples/assignment/lessons"));
   await page.getByRole("link", { name: /Notes that survive/ }).click();
+  await page.getByRole("textbox", { name: "Student id" }).fill("s1");
+  await click(page, "Continue");
   await paused(page);
   await run(page, "next");
   await drop(page, file);

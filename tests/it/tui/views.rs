@@ -315,6 +315,8 @@ fn a_lesson_pages_a_long_table_without_moving_the_prompt() {
     press(&mut lab, "pagedown");
     let screen = shows(&mut lab, NORMAL, &[]);
     assert!(screen.lines().any(|row| row.contains("web.8") && row.contains("seconds ago")), "{screen}");
+    // The lesson shows its text again once the early scaling is taken back.
+    lab.enter("undo");
     // On a narrow screen, the view, the lesson and the prompt are stacked.
     lab.enter("clear");
     let buffer = render(&mut lab, (59, 30));
