@@ -6,11 +6,12 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use serde_json::{Value, json};
 
+/// None of these is a line of lesson 9, because typing the script's next line is no detour.
 const CHANGES: [&str; 7] = [
     "kill w1",
     "kill m1",
     "partition m1",
-    "wait 10s",
+    "sleep 10",
     "sudo docker node promote w1",
     "sudo docker service create --name extra nginx",
     "on w1; sudo docker swarm leave",
