@@ -34,4 +34,6 @@ slide_preview = На этом шаге: { $sentence }
 slide_start = Презентация
 comparison_as_typed = (сеанс в том виде, как он введён)
 comparison_as_typed_about = Следует вашим командам `policy`, `queue` и `rebalance`.
+comparison_no_such_task = В этом прогоне нет задачи { $task }.
+comparison_tried_about = Вы уже пробовали эту строку.
 comparison_tasks_title = Узел каждой задачи

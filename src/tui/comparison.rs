@@ -199,7 +199,7 @@ impl Reservation {
 }
 
 /// The lines that a side can take, with their descriptions.
-fn policy_choices(world: &World) -> Vec<(String, Text)> {
+fn policy_choices(world: &World, tried: &[String]) -> Vec<(String, Text)> {
     let current = world.env.strategy();
     let custom = matches!(current, Strategy::Custom { .. }).then_some(current);
     let entry = |policy: Strategy| (format!("policy {}", policy.definition()), policy.description());
@@ -218,6 +218,11 @@ fn policy_choices(world: &World) -> Vec<(String, Text)> {
     orders.retain(|order| order.is_on() || current.is_on());
     entries.extend(orders.iter().map(|order| (order.command(), order.description())));
     entries.push((String::new(), t!(comparison_as_typed_about)));
+    for line in tried {
+        if entries.iter().all(|(known, _)| known != line) {
+            entries.insert(0, (line.clone(), t!(comparison_tried_about)));
+        }
+    }
     entries
 }
 
@@ -227,6 +232,9 @@ impl Scheduling {
     pub(super) fn rerun(&mut self, session: &Session, side: usize, line: &str) -> Result<(), ShellError> {
         let line = line.trim();
         let track = if line.is_empty() { None } else { Some(Track::new(session, line, Pinned::parse(line)?)) };
+        if self.question.as_ref().is_none_or(|question| question.alternative != line) {
+            self.tried.push(line.to_owned());
+        }
         self.comparison.get_or_insert_default().tracks[side.min(1)] = track;
         self.comparison.take_if(|comparison| comparison.tracks.iter().all(Option::is_none));
         self.invalidate();
@@ -242,7 +250,7 @@ impl Scheduling {
             _ if world.env.strategy().name() == "swarm" => "policy binpack",
             _ => "policy swarm",
         };
-        let mut choices = policy_choices(world);
+        let mut choices = policy_choices(world, &self.tried);
         if let Some(question) = &self.question
             && choices.iter().all(|(line, _)| line != question.alternative)
         {
@@ -300,7 +308,7 @@ impl Lab {
             }
         };
         let metrics = comparison.metrics().into_iter().map(|(metric, values)| (labels.render(&metric.label()), values));
-        let choices = policy_choices(self.timeline.session().world())
+        let choices = policy_choices(self.timeline.session().world(), &self.views.scheduling.tried)
             .into_iter()
             .map(|(line, about)| (line, labels.render(&about)));
         let question = self.views.scheduling.open_question(&self.timeline);

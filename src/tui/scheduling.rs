@@ -34,6 +34,8 @@ pub(super) struct Scheduling {
     /// The scenario that the lab was opened with, and the inputs of its run.
     scenario: Option<(Box<Plan>, Arc<Vec<Entry>>)>,
     pub(super) question: Option<Question>,
+    /// The lines that sides have had, oldest first.
+    pub(super) tried: Vec<String>,
 }
 
 /// Whether an input leaves the cluster as it is.

@@ -18,7 +18,7 @@ pub(crate) struct NodeScores {
     pub(crate) policy: String,
     /// The time of the decision, or `None` while the task is Pending.
     pub(crate) decided: Option<Time>,
-    /// The store as the scheduler saw it.
+    /// The store as the scheduler saw it, with the earlier placements of the same round.
     pub(crate) state: Arc<State>,
     /// The world just before the decision, if there was one.
     pub(crate) world: Option<Arc<World>>,
@@ -81,7 +81,7 @@ impl NodeScores {
             policy: strategy.name().to_owned(),
             world: made.map(|_| Arc::new(world.clone())),
             decided: made.map(|made| made.decision.at),
-            state: Arc::new(state.clone()),
+            state: Arc::new(scheduler.state_after(&earlier, state)),
             selected,
             verdicts: verdicts.iter().map(|verdict| (verdict.node, verdict.verdict)).collect(),
             parts,

@@ -94,6 +94,12 @@ impl Line {
 }
 
 impl Explanation {
+    /// Drops what precedes the scheduler's table, if there is one.
+    pub(crate) fn skip_to_table(&mut self) {
+        let heading = self.lines.iter().position(|line| matches!(line, Line::Heading(_)));
+        self.lines.drain(..heading.unwrap_or(0));
+    }
+
     /// Renders the explanation for a terminal of 80 columns. Every line ends with a newline.
     pub fn render(&self, locale: Locale) -> String {
         self.render_for(locale, None)

@@ -101,15 +101,31 @@ impl Scheduler {
     /// A copy of the scheduler in which these tasks are assigned.
     fn with_placements(&self, placed: &[(TaskKey, NodeKey)], state: &State) -> Self {
         let mut scheduler = self.clone();
-        for &(key, node) in placed {
-            if let Some(task) = state.tasks.get(key) {
-                let mut task = (**task).clone();
-                task.node = Some(node);
-                task.status.state = TaskState::Assigned;
-                scheduler.mirror.hold(&task);
-            }
-        }
+        scheduler.hold_all(placed, state);
         scheduler
+    }
+
+    /// Counts tasks against their nodes, and returns them as assigned.
+    fn hold_all(&mut self, placed: &[(TaskKey, NodeKey)], state: &State) -> Vec<Task> {
+        let mut assigned = Vec::new();
+        for &(key, node) in placed {
+            let Some(task) = state.tasks.get(key) else { continue };
+            let generic = self.mirror.nodes.get(node).and_then(|info| info.claim(&task.spec)).unwrap_or_default();
+            let mut task = Task { node: Some(node), assigned_generic: generic.into(), ..Task::clone(task) };
+            task.status.state = TaskState::Assigned;
+            self.mirror.hold(&task);
+            assigned.push(task);
+        }
+        assigned
+    }
+
+    /// The store as it would be with these placements.
+    pub(crate) fn state_after(&self, placed: &[(TaskKey, NodeKey)], state: &State) -> State {
+        let mut after = state.clone();
+        for task in self.clone().hold_all(placed, state) {
+            after.apply(&crate::swarm::store::Change::Task(Arc::new(task)));
+        }
+        after
     }
 
     /// Whether the task is queued for scheduling. Tasks with an outdated spec version are dropped from the queue.

@@ -7,7 +7,9 @@ use crate::observe::entries;
 use crate::observe::why::event::{causes, direct_effects};
 use crate::session::Timeline;
 use crate::tui::canvas::Subject;
+use crate::tui::comparison::Comparison;
 use crate::tui::events::sentence;
+use crate::tui::experiment::SIDES;
 use crate::tui::messages::Messages;
 use crate::tui::pane::popup::TextDialog;
 use crate::tui::snapshot::ClusterSnapshot;
@@ -148,6 +150,28 @@ fn link_details(cx: &ViewContext<'_>, theme: Theme, a: &str, b: &str) -> String 
     out
 }
 
+/// Says where a task is in A and in B, and then how each side decided. With `events`, each has its whole chain of events.
+fn compared_task(labels: &Messages, comparison: &Comparison, task: &str, events: bool) -> String {
+    let mut summary = String::new();
+    let mut decisions = String::new();
+    for (side, name) in SIDES.into_iter().enumerate() {
+        let session = comparison.session(side);
+        let explanation = session.explain(task).ok();
+        let state = explanation.clone().and_then(|it| it.headline());
+        summary += &format!("{name}: {}\n", labels.render(&state.unwrap_or_else(|| t!(comparison_no_such_task, task))));
+        let Some(mut explanation) = explanation else { continue };
+        if !events {
+            explanation.skip_to_table();
+        }
+        decisions += &format!("\n{}{}", side_heading(labels, comparison, side), explanation.render(labels.locale()));
+    }
+    summary + &decisions
+}
+
+fn side_heading(labels: &Messages, comparison: &Comparison, side: usize) -> String {
+    format!("{} ({})\n", SIDES[side], labels.render(&comparison.session(side).policy_label()))
+}
+
 impl ViewPane {
     /// The dialog with an item's details. `events` adds the chain of events to an explanation.
     pub fn details(
@@ -200,7 +224,18 @@ impl ViewPane {
                 image = without_digest(&container.image)
             ));
         }
-        let state = state_details(labels, &self.snapshot, subject);
+        let mut state = state_details(labels, &self.snapshot, subject);
+        if let Some(comparison) = &self.scheduling.comparison
+            && self.current == SCHEDULER
+        {
+            if let Subject::Task(_, name) = subject {
+                return compared_task(labels, comparison, name, events);
+            }
+            // Only the nodes of the session as it was typed can be selected.
+            if let Some(side) = (0..SIDES.len()).find(|side| comparison.line(*side).is_none()) {
+                state.insert_str(0, &side_heading(labels, comparison, side));
+            }
+        }
         let query = match subject {
             // For the leader, explain the election rather than the node's history.
             Subject::Member(name) if *name == self.snapshot.raft.leader => "leader".to_owned(),
