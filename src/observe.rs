@@ -14,6 +14,7 @@ mod fields;
 pub(crate) mod inspect;
 pub(crate) mod live;
 mod load_summary;
+pub(crate) mod log_errors;
 pub mod look;
 mod nearest;
 mod object;

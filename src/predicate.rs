@@ -51,6 +51,7 @@ use syntax::Scope;
 
 #[doc(hidden)]
 pub use self::UnmetCondition as Lack;
+pub(crate) use crate::observe::why::diagnosis::focus::{Focus, Subject};
 pub(crate) use blind_spot::{BlindSpot, BlindSpotKind};
 pub(crate) use claims::Claim;
 pub(crate) use comparison::{Comparator, Comparison, Loads, Operands};
@@ -58,7 +59,6 @@ pub use lack::{Relation, UnmetCondition};
 #[cfg(test)]
 pub(crate) use lint::fixed_values;
 pub(crate) use lint::{Mistake, NameKind, TextTest};
-pub(crate) use subjects::Subject;
 pub use syntax::{FUNCTIONS, FunctionDoc, STEP_FUNCTIONS, documentation};
 pub(crate) use watch::Quantity;
 pub use watch::Watcher;
@@ -257,8 +257,13 @@ impl Condition {
     }
 
     /// The objects that the false parts of the condition are about, without repeats.
-    pub(crate) fn subjects(&self, view: &dyn View) -> Vec<Subject> {
-        subjects::subjects(&self.tree, view)
+    pub(crate) fn focus(&self, view: &dyn View) -> Focus {
+        subjects::focus(&self.tree, view)
+    }
+
+    /// The [focus](Self::focus) of the `after` that ran these commands on a copy of `origin`.
+    pub(crate) fn trial_focus(&self, commands: &str, origin: &dyn View, copy: &dyn View) -> Focus {
+        subjects::trial_focus(&self.tree, commands, origin, copy)
     }
 
     /// Returns the required clauses that do not hold, for building hints. With `hide_commands`, the expected commands are not

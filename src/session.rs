@@ -145,8 +145,8 @@ pub struct Session {
     firewalls: BTreeMap<HostId, host::firewall::Firewall>,
     /// The hosts that are off for a reboot, each with the timer that ends it.
     reboots: BTreeMap<HostId, ClientId>,
-    /// It continues a scratch copy, so its inputs do not lead to it from the start.
-    is_excerpt: bool,
+    /// What `why` is about in an excerpt. That continues a scratch copy, so its inputs do not lead to it from the start.
+    excerpt_focus: Option<Arc<crate::predicate::Focus>>,
     editing: interpreter::editor::Editing,
     restriction: Option<restriction::Restriction>,
     lesson_limits: lesson_limits::LessonLimits,
@@ -222,7 +222,7 @@ impl Session {
             announced: Vec::new(),
             firewalls: BTreeMap::new(),
             reboots: BTreeMap::new(),
-            is_excerpt: false,
+            excerpt_focus: None,
             editing: Default::default(),
             restriction: None,
             lesson_limits: lesson_limits::LessonLimits::default(),

@@ -31,6 +31,49 @@ caution_added_volume = this discards the volume that the update added at { $path
 caution_new_volume = this replaces the tasks of { $service }, and the new ones start without the data in { $path }. Copy it first.
 caution_data_stays = this replaces the tasks of { $service }. One that starts on another node leaves its data in { $source } behind.
 next_setting = This is a setting, not a fault. To review it:
+cause_stops_first = The { $kind } of { $service } stops { $count } of its { $desired } replicas at a time, before their replacements start (--{ $kind }-parallelism { $parallelism }, --{ $kind }-order stop-first).
+cause_starts_first = { $service } runs { $running } containers, because its { $kind } starts new tasks before it stops the old ones (--{ $kind }-order start-first, --{ $kind }-parallelism { $parallelism }).
+cause_restart_delay = The replacement of { $task } waits for its restart delay (--restart-delay { $delay }).
+cause_in_grace_period = { $task } was asked to stop, but has not exited. Swarm kills it only after its grace period (--stop-grace-period { $grace }).
+cause_all_on_one_node = { $count ->
+    [1] { $service } has only one replica, which is
+   *[other] All { $count } replicas of { $service } are
+} on { $node }.
+cause_heartbeat_period = { $node } { $is_down ->
+    [true] is marked Down
+   *[false] is not marked Down yet
+}. Swarm gives up a node and its tasks after about three heartbeat periods without contact (--dispatcher-heartbeat { $period }).
+cause_action_pause = A new task of { $service } failed, so its update is paused and is not rolled back (--update-failure-action pause).
+cause_action_continue = The update of { $service } ignores that its new tasks fail (--update-failure-action continue).
+cause_failures_tolerated = New tasks of { $service } failed, but its update tolerates a share of failures, and counts only early ones (--update-max-failure-ratio { $ratio }, --update-monitor { $monitor }).
+cause_monitor_over = The update of { $service } completed, because no new task failed while Swarm monitored it (--update-monitor { $monitor }).
+cause_rollout_pace = The { $kind } of { $service } has reached { $count } of { $desired } replicas. It waits for each new task to run, and follows --{ $kind }-parallelism { $parallelism }, --{ $kind }-delay { $delay } and --{ $kind }-monitor { $monitor }.
+cause_update_completed = The last update of { $service } completed at { $time }. { $has_check ->
+    [true] Its new tasks passed their health check.
+   *[false] Without a health check, Swarm accepts any task whose container keeps running.
+}
+cause_update_replaces = The task template of { $service } changed at { $time }, and Swarm replaces every task after such a change.
+cause_job_concurrency = The job { $service } has not finished. It runs { $running } of its tasks now (--replicas { $total }, --max-concurrent { $max_concurrent }).
+cause_replica_count = { $is_global ->
+    [true] { $service } runs one task on each eligible node, which makes { $desired } (--mode global).
+   *[false] { $service } runs as many replicas as its spec asks for (--replicas { $desired }).
+}
+cause_placed_by = { $service } is placed with `{ $flags }`, and has no other constraint, preference or limit per node.
+cause_placed_freely = { $service } has no placement constraint, preference or limit per node, so Swarm may use any active node that has room, whatever its role and labels.
+cause_port_published = Port { $port } answers because { $service } publishes it { $ingress ->
+    [true] through the routing mesh, which opens it on every node
+   *[false] in host mode, on each node that has a task
+}.
+cause_name_resolves = { $client } resolves { $name } because it shares the network { $network } with { $service }. { $is_vip ->
+    [true] The answer is one virtual IP (--endpoint-mode vip).
+   *[false] The answer has the address of each running task (a `tasks.` name, or --endpoint-mode dnsrr).
+}
+cause_request_to_failed = A request to { $service } failed.
+cause_stop_too_slow = { $service } needs { $needed } to shut down, so its task was killed with code 137 after the grace period of { $grace }.
+next_longer_grace = Raise --stop-grace-period above that time.
+cause_exit_with_lines = { $name } exits with code { $code } after { $duration }. Its log says: { $lines }
+why_demoted_member = { $node } was demoted, but Raft still has a member for it, which counts towards the quorum and can never vote. That can happen if a node restarts during its demotion.
+next_demote_again = Only a demotion removes the member. Promote the node, demote it again, and restart its daemon:
 next_do_not_move = Do not force an update to spread it: { $service } keeps data on its nodes, and a task that moves starts without it.
 
 ## Tasks that run, but not for long

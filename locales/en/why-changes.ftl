@@ -47,6 +47,7 @@ cause_evicted_as_down = Swarm gave up the tasks on { $node } at { $time }, becau
    *[false] missed its heartbeats and was
 } marked Down.
 next_longer_heartbeat = To keep tasks through short network faults, raise the period with `docker swarm update --dispatcher-heartbeat`. Swarm then also takes longer to notice a dead node. To list the tasks:
+evidence_heartbeat_period = The swarm has --dispatcher-heartbeat { $period }
 cause_managers_off = { $nodes } are powered off.
 # $each: a sentence for each host
 cause_hosts_off = { $nodes } are powered off.

@@ -28,6 +28,58 @@ caution_added_volume = том { $path }, который появился при 
 caution_new_volume = задачи { $service } будут заменены, и новые начнут без данных в { $path }. Сначала скопируйте их.
 caution_data_stays = задачи { $service } будут заменены. Если задача запустится на другом узле, её данные в { $source } останутся на прежнем.
 next_setting = Это настройка, а не сбой. Посмотреть её:
+cause_stops_first = { $kind ->
+    [rollback] Откат
+   *[update] Обновление
+} { $service } останавливает сразу { $count } из { $desired } реплик до запуска их замен (--{ $kind }-parallelism { $parallelism }, --{ $kind }-order stop-first).
+cause_starts_first = { $kind ->
+    [rollback] Откат
+   *[update] Обновление
+} { $service } запускает новые задачи до остановки старых, поэтому контейнеров сейчас { $running } (--{ $kind }-order start-first, --{ $kind }-parallelism { $parallelism }).
+cause_restart_delay = Замена задачи { $task } ждёт окончания задержки перезапуска (--restart-delay { $delay }).
+cause_in_grace_period = Задача { $task } должна остановиться, но ещё работает. Swarm завершит её принудительно только по истечении срока (--stop-grace-period { $grace }).
+cause_all_on_one_node = { $count ->
+    [1] Единственная реплика { $service } находится
+   *[other] Все реплики { $service } ({ $count }) находятся
+} на { $node }.
+cause_heartbeat_period = { $node } { $is_down ->
+    [true] помечен как Down
+   *[false] ещё не помечен как Down
+}. Swarm считает узел и его задачи потерянными примерно через три периода heartbeat без связи (--dispatcher-heartbeat { $period }).
+cause_action_pause = Новая задача { $service } завершилась сбоем, поэтому обновление приостановлено без отката (--update-failure-action pause).
+cause_action_continue = Обновление { $service } не учитывает сбои новых задач (--update-failure-action continue).
+cause_failures_tolerated = Новые задачи { $service } дали сбой, но обновление допускает некоторую долю сбоев и учитывает только ранние (--update-max-failure-ratio { $ratio }, --update-monitor { $monitor }).
+cause_monitor_over = Обновление { $service } завершилось, потому что за время наблюдения новые задачи не дали сбоя (--update-monitor { $monitor }).
+cause_rollout_pace = { $kind ->
+    [rollback] Откат
+   *[update] Обновление
+} { $service }: заменено { $count } из { $desired } реплик. Swarm ждёт запуска каждой новой задачи и соблюдает --{ $kind }-parallelism { $parallelism }, --{ $kind }-delay { $delay } и --{ $kind }-monitor { $monitor }.
+cause_update_completed = Последнее обновление { $service } завершилось в { $time }. { $has_check ->
+    [true] Новые задачи прошли проверку работоспособности.
+   *[false] Без проверки работоспособности Swarm принимает любую задачу, чей контейнер работает.
+}
+cause_update_replaces = В { $time } изменился шаблон задач { $service }, а после этого Swarm заменяет все задачи.
+cause_job_concurrency = Задание { $service } не завершено. Сейчас выполняется задач: { $running } (--replicas { $total }, --max-concurrent { $max_concurrent }).
+cause_replica_count = { $is_global ->
+    [true] У { $service } по одной задаче на каждом подходящем узле, всего { $desired } (--mode global).
+   *[false] У { $service } столько реплик, сколько задано в спецификации (--replicas { $desired }).
+}
+cause_placed_by = { $service } размещается с `{ $flags }`; других ограничений, предпочтений и лимита на узел нет.
+cause_placed_freely = У { $service } нет ограничений размещения, предпочтений и лимита на узел, поэтому подходит любой активный узел со свободными ресурсами, независимо от роли и меток.
+cause_port_published = Порт { $port } отвечает, потому что { $service } публикует его { $ingress ->
+    [true] через routing mesh, то есть на каждом узле
+   *[false] в режиме host, на каждом узле с задачей
+}.
+cause_name_resolves = { $client } разрешает имя { $name }, потому что у него общая с { $service } сеть { $network }. { $is_vip ->
+    [true] В ответе один виртуальный IP (--endpoint-mode vip).
+   *[false] В ответе адрес каждой работающей задачи (имя с `tasks.` или --endpoint-mode dnsrr).
+}
+cause_request_to_failed = Запрос к { $service } не прошёл.
+cause_stop_too_slow = Для остановки { $service } нужно { $needed }, поэтому через отведённые { $grace } задача была принудительно завершена с кодом 137.
+next_longer_grace = Задайте --stop-grace-period больше этого времени.
+cause_exit_with_lines = { $name } завершается с кодом { $code } через { $duration }. В логе: { $lines }
+why_demoted_member = Роль { $node } понижена, но в Raft остался его участник: он учитывается в кворуме, а голосовать не может. Так бывает, если узел перезапустился во время понижения.
+next_demote_again = Участника удаляет только понижение роли. Повысьте узел, снова понизьте и перезапустите его демон:
 next_do_not_move = Не перераспределяйте задачи через --force: { $service } хранит данные на узлах, и переехавшая задача начнёт без них.
 
 ## Tasks that run, but not for long

@@ -45,6 +45,7 @@ cause_evicted_as_down = Swarm снял задачи с { $node } в момент
    *[false] пропустил heartbeat-сообщения и был
 } помечен как Down.
 next_longer_heartbeat = Чтобы задачи переживали короткие сбои сети, увеличьте период командой `docker swarm update --dispatcher-heartbeat`. Тогда и отказ узла Swarm заметит позже. Список задач:
+evidence_heartbeat_period = В swarm задано --dispatcher-heartbeat { $period }
 cause_managers_off = { $nodes } выключены.
 cause_hosts_off = Хосты { $nodes } выключены.
 answer_same_on_hosts = То же относится к { $nodes }.

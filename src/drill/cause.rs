@@ -3,6 +3,7 @@
 use super::clients::addresses;
 use super::stack::{Service, Stack};
 use crate::i18n::Text;
+use crate::observe::log_errors::{abridged, earlier_cause};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::exec::is_standard_utility;
 use crate::swarm::requests::NOTICE;
@@ -56,8 +57,7 @@ pub(super) fn of(stack: &Stack, service: &Service, world: &World) -> Option<Stri
         probe.or_else(|| Some(("its log says", last_error(container)?)))
     })?;
     let output = mask(&output.split_whitespace().collect::<Vec<_>>().join(" "), &arguments(&stack.services, service));
-    let end = output.char_indices().nth(MAX_QUOTED_CHARS).map_or(output.len(), |(at, _)| at);
-    Some(format!("{source}: {}{}", &output[..end], if end < output.len() { "..." } else { "" }))
+    Some(format!("{source}: {}", abridged(&output, MAX_QUOTED_CHARS)))
 }
 
 fn probe_output(container: &Container) -> Option<String> {
@@ -66,11 +66,15 @@ fn probe_output(container: &Container) -> Option<String> {
 }
 
 fn last_error(container: &Container) -> Option<String> {
-    let lines = || container.said.iter().filter(|(_, text)| !text.trim().is_empty() && !text.starts_with(NOTICE));
-    let (_, last) = lines().rfind(|(stderr, _)| *stderr)?;
+    let errors = container.said.iter().filter(|(stderr, text)| *stderr && !text.starts_with(NOTICE));
+    let lines = Vec::from_iter(errors.map(|(_, text)| text.trim()).filter(|line| !line.is_empty()));
+    let last = *lines.last()?;
     // The first line of an image's own error names the problem, and the others give examples.
     let required = &container.contents.requires_error;
-    Some(if required.contains(last.trim()) { required.clone() } else { last.to_string() })
+    if required.contains(last) {
+        return Some(required.clone());
+    }
+    Some(earlier_cause(&lines).map_or_else(|| last.to_owned(), |cause| format!("{cause} ... {last}")))
 }
 
 /// The words of its command and its health check that may be a password.

@@ -2,6 +2,7 @@
 
 mod account;
 mod history;
+mod playback;
 
 pub(super) use account::task_problems;
 pub(super) use history::{FailedTrials, TrialHistory};
@@ -72,6 +73,7 @@ pub(super) struct Failure {
     pub place: usize,
     /// For the author.
     pub explanation: String,
+    condition: Condition,
     /// Those of the copy that decided it.
     commands: String,
     origin: Arc<Session>,
@@ -107,6 +109,7 @@ impl Copies {
             number,
             place,
             explanation: format!("the trial for entry {} of `missing` is {verdict}", place + 1),
+            condition: trial.condition.clone(),
             commands: commands.last().cloned().unwrap_or_default(),
             origin: self.origin.clone(),
             copy,

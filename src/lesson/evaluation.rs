@@ -522,7 +522,7 @@ impl StepEvaluator {
 
     /// The objects that the unmet parts of the check are about.
     pub(super) fn subjects(&self, session: &Session) -> Vec<Subject> {
-        self.check.condition().subjects(&self.view(session))
+        self.check.condition().focus(&self.view(session)).subjects
     }
 
     /// Whether a matching command was run during the step, even if too early to count.

@@ -4,28 +4,77 @@ use super::evaluate::Evaluator;
 use super::query::Query;
 use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};
 use super::value::Value;
+use crate::observe::why::diagnosis::focus::{Aspect, Focus, Subject};
 use crate::observe::{FieldValue, ObjectRef, Root, Text, View};
+use std::collections::BTreeSet;
 
-/// Something that `why` can explain.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Subject {
-    /// A service, a task or a node.
-    Named(String),
-    Leader,
-    /// The failed requests of one step, or of all.
-    Requests(Option<Text>),
-    /// The slow requests of one step, or of all.
-    Latency(Option<Text>),
-    /// The cause may lie anywhere on the path of a request.
-    Swarm,
-    /// A host and a port at which `answer` is not "ok".
-    Port(Text, i64),
+pub(super) fn focus(tree: &Node, view: &dyn View) -> Focus {
+    search(tree, Evaluator::new(view))
 }
 
-pub(super) fn subjects(tree: &Node, view: &dyn View) -> Vec<Subject> {
-    let mut search = Search { evaluator: Evaluator::new(view), found: Vec::new() };
+/// The focus of the `after` that ran these commands on a copy of `origin`.
+pub(super) fn trial_focus(tree: &Node, commands: &str, origin: &dyn View, copy: &dyn View) -> Focus {
+    find_trial(tree, commands, &mut Evaluator::new(origin), copy).unwrap_or_default()
+}
+
+fn find_trial(node: &Node, commands: &str, evaluator: &mut Evaluator<'_>, copy: &dyn View) -> Option<Focus> {
+    match &node.kind {
+        Kind::Call(Function::Query(Query::After), args) => {
+            if !matches!(evaluator.value(&args[0]), Ok(Value::Text(text)) if *text == *commands) {
+                return None;
+            }
+            let mut inner = Evaluator::new(copy);
+            inner.locals = evaluator.locals.clone();
+            Some(search(&args[1], inner))
+        }
+        Kind::Macro { target, body, .. } => evaluator.elements(target).into_iter().find_map(|element| {
+            evaluator.locals.push(element);
+            let found = find_trial(body, commands, evaluator, copy);
+            evaluator.locals.pop();
+            found
+        }),
+        _ => {
+            let mut found = None;
+            visit_children(node, &mut |child| {
+                if found.is_none() {
+                    found = find_trial(child, commands, evaluator, copy);
+                }
+            });
+            found
+        }
+    }
+}
+
+fn search(tree: &Node, evaluator: Evaluator<'_>) -> Focus {
+    let mut search = Search { evaluator, found: Vec::new(), aspects: BTreeSet::new() };
     search.visit_unmet(tree);
-    search.found
+    // The whole swarm is the last resort.
+    search.found.sort_by_key(|subject| *subject == Subject::Swarm);
+    // A condition selects running tasks in order to ask something else about them.
+    if search.aspects.first() < Some(&Aspect::History) || search.aspects.contains(&Aspect::Placement) {
+        search.aspects.retain(|aspect| !matches!(aspect, Aspect::History | Aspect::Count));
+    }
+    Focus { subjects: search.found, aspects: Vec::from_iter(search.aspects), since: None }
+}
+
+/// What a part of a condition reads.
+fn aspect_of(node: &Node) -> Option<Aspect> {
+    Some(match &node.kind {
+        Kind::Call(Function::Query(Query::Databases), _) => Aspect::Data,
+        Kind::Call(Function::Spread, _) => Aspect::Placement,
+        Kind::Call(Function::Live, _) => Aspect::Count,
+        Kind::Root(Root::Tasks) => Aspect::History,
+        Kind::Literal(Value::Text(state)) if &**state == "running" => Aspect::Count,
+        Kind::Field(_, field) => match &**field {
+            "exit_code" | "oom_killed" | "error" => Aspect::Exit,
+            "update" | "image" | "image_name" | "files" | "env" => Aspect::Release,
+            "node" => Aspect::Placement,
+            "live" | "running" | "replicas" | "desired" => Aspect::Count,
+            "status" | "availability" | "role" | "reachability" | "up" | "daemon" => Aspect::NodeState,
+            _ => return None,
+        },
+        _ => return None,
+    })
 }
 
 /// The step in `load(STEP)`, if it is a literal.
@@ -38,6 +87,7 @@ fn step_of(stats: &Node) -> Option<Text> {
 struct Search<'a> {
     evaluator: Evaluator<'a>,
     found: Vec<Subject>,
+    aspects: BTreeSet<Aspect>,
 }
 
 impl Search<'_> {
@@ -56,26 +106,49 @@ impl Search<'_> {
             Kind::Macro { kind: Macro::All, target, body, .. } => self.counterexample(node, target, body, false),
             Kind::Not(inner) => match &inner.kind {
                 Kind::Macro { kind: Macro::Exists, target, body, .. } => self.counterexample(node, target, body, true),
-                _ => self.add_mentioned(node),
+                _ => self.add_all(node),
             },
-            _ => self.add_mentioned(node),
+            _ => self.add_all(node),
         }
-        self.add_failing_ports(node);
     }
 
-    /// It skips macros, whose variables have no value here.
-    fn add_failing_ports(&mut self, node: &Node) {
+    fn add_all(&mut self, node: &Node) {
+        self.add_evaluated(node);
+        self.add_mentioned(node);
+    }
+
+    fn text(&mut self, node: &Node) -> Option<Text> {
+        let Ok(Value::Text(text)) = self.evaluator.value(node) else { return None };
+        Some(text)
+    }
+
+    /// Adds the subjects that depend on values. It skips the bodies of macros, whose variables have no value here.
+    fn add_evaluated(&mut self, node: &Node) {
+        if let Kind::Macro { target, .. } = &node.kind {
+            return self.add_evaluated(target);
+        }
+        if let Some(subject) = self.evaluated_subject(node) {
+            self.add(subject);
+        }
+        visit_children(node, &mut |child| self.add_evaluated(child));
+    }
+
+    fn evaluated_subject(&mut self, node: &Node) -> Option<Subject> {
         match &node.kind {
-            Kind::Macro { .. } => {}
             Kind::Call(Function::Answer, args) => {
-                let values = [node, &args[0], &args[1]].map(|part| self.evaluator.value(part));
-                if let [Ok(Value::Text(answer)), Ok(Value::Text(host)), Ok(Value::Int(port))] = values
-                    && &*answer != "ok"
-                {
-                    self.add(Subject::Port(host, port));
+                let Ok(Value::Int(port)) = self.evaluator.value(&args[1]) else { return None };
+                let port = u16::try_from(port).ok()?;
+                if &*self.text(node)? == "ok" {
+                    return Some(Subject::OpenPort(port));
                 }
+                Some(Subject::FailingPort(self.text(&args[0])?, port))
             }
-            _ => visit_children(node, &mut |child| self.add_failing_ports(child)),
+            Kind::Call(Function::Resolve, args) => Some(Subject::Lookup(self.text(&args[0])?, self.text(&args[1])?)),
+            Kind::Index(list, name) if matches!(list.kind, Kind::Root(Root::Services)) => {
+                Some(Subject::Named(self.text(name)?.to_string()))
+            }
+            Kind::Call(Function::Live, args) => Some(Subject::Named(self.text(args.first()?)?.to_string())),
+            _ => None,
         }
     }
 
@@ -85,7 +158,7 @@ impl Search<'_> {
             self.evaluator.locals.push(element.clone());
             let found = self.evaluator.bool(body) == Ok(value);
             if found {
-                self.add_failing_ports(body);
+                self.add_evaluated(body);
             }
             self.evaluator.locals.pop();
             found
@@ -100,6 +173,7 @@ impl Search<'_> {
     }
 
     fn add_mentioned(&mut self, node: &Node) {
+        self.aspects.extend(aspect_of(node));
         let is_name = |node: &Node| matches!(&node.kind, Kind::Field(_, field) if ["name", "service", "node", "host", "task"].contains(&&**field));
         let name = match &node.kind {
             Kind::Root(Root::Raft) => return self.add(Subject::Leader),

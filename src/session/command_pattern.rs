@@ -83,9 +83,9 @@ impl Session {
         }
     }
 
-    pub(super) fn log_response(&mut self, id: TerminalId, outcome: &Outcome, took: Duration) {
+    pub(super) fn log_response(&mut self, id: TerminalId, number: u64, outcome: &Outcome, took: Duration) {
         let Some(from) = self.context_mut(id).and_then(|context| context.target) else { return };
-        let line = self.response_line(outcome, took).render(Locale::ENGLISH);
+        let line = self.response_line(number, outcome, took).render(Locale::ENGLISH);
         if let Some(context) = self.context_mut(id).filter(|context| context.responses.len() < MAX_RESPONSES) {
             context.responses.push(Response { from, is_ok: outcome.word() == "ok", line });
         }

@@ -7,6 +7,7 @@ use crate::i18n::{Locale, Text};
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::assessment::{Assessment, Verdict};
+use crate::observe::why::diagnosis::focus::{EVERYTHING, Focus};
 use crate::observe::why::diagnosis::{self, Command, Question, Sandbox};
 use crate::observe::why::{Error, Explanation};
 use crate::swarm::world::swarms::Swarm;
@@ -59,11 +60,43 @@ impl Session {
     }
 
     fn answer_why(&self, here: HostId, arguments: &str) -> Result<Explanation, Error> {
+        if let Some(focus) = &self.excerpt_focus {
+            let answer = self.answer_in_excerpt(focus, here, arguments)?;
+            return Ok(if self.is_in_challenge() { diagnosis::without_repair(answer) } else { answer });
+        }
         let answer = self.full_answer(here, arguments)?;
         if self.is_in_challenge() {
             return Ok(diagnosis::evidence_only(answer, &self.assess()));
         }
         Ok(answer)
+    }
+
+    /// The excerpt's focus supplies the subject that a question leaves out.
+    fn answer_in_excerpt(&self, focus: &Focus, here: HostId, arguments: &str) -> Result<Explanation, Error> {
+        if arguments.trim().is_empty()
+            && let Some((_, answer)) = self.answer_focus(focus).into_iter().next()
+        {
+            return Ok(answer);
+        }
+        if parse_query(arguments).0 == "request"
+            && let Some(failed) = focus.last_failure(&self.world, None)
+            && !self.has_typed_request()
+        {
+            return self.full_answer(here, &format!("{arguments} {}", failed.number));
+        }
+        self.full_answer(here, arguments)
+    }
+
+    /// Whether the last command was a request, which `why request` then refers to.
+    fn has_typed_request(&self) -> bool {
+        let last = self.done_since(0).last().and_then(|command| command.words.first());
+        last.is_some_and(|program| matches!(program.as_str(), "open" | "curl" | "wget"))
+    }
+
+    /// An answer for each subject of a focus that something explains, with its argument of `why`.
+    pub(crate) fn answer_focus(&self, focus: &Focus) -> Vec<(String, Explanation)> {
+        let here = self.terminals.first().map_or(HostId(0), |terminal| terminal.host);
+        self.ask(here, |question| diagnosis::answer_focus(&Question { focus, ..*question }, &|name| self.explain(name)))
     }
 
     fn full_answer(&self, here: HostId, arguments: &str) -> Result<Explanation, Error> {
@@ -101,13 +134,15 @@ impl Session {
     }
 
     pub(super) fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {
-        let commands: Vec<Command<'_>> = self.done_since(0).iter().filter_map(|each| self.summary(each)).collect();
+        let focus = self.excerpt_focus.as_deref().unwrap_or(&EVERYTHING);
+        let mut commands: Vec<Command<'_>> = self.done_since(0).iter().filter_map(|each| self.summary(each)).collect();
+        commands.retain(|command| !command.failed || focus.covers(command.started));
         work::charge(work::DIAGNOSIS + commands.len() as u64);
         // Only a rerun asks without a trace, and nobody reads its answers.
         let shows_repair = self.world.env.trace.is_on() && !self.is_in_challenge();
         let lab = shows_repair.then_some(self as &dyn Sandbox);
         let ufw = super::host::firewall::closed_ports(&self.firewalls);
-        answer(&Question { world: &self.world, here, commands: &commands, ufw: &ufw, lab })
+        answer(&Question { focus, world: &self.world, here, commands: &commands, ufw: &ufw, lab })
     }
 
     fn summary<'a>(&self, command: &'a CompletedCommand) -> Option<Command<'a>> {

@@ -136,12 +136,8 @@ impl Session {
 
     /// The stored content of a file on a host, given its absolute path. That of a withheld file is a placeholder.
     pub(super) fn read_host_file(&self, host: HostId, path: &str) -> Option<Arc<[u8]>> {
-        match (path, self.world.host(host).engine.paths.written().file(path)) {
-            (_, Some(file)) => Some(file.content.clone()),
-            ("/dev/null", None) => Some(Arc::default()),
-            ("/etc/hostname", None) => Some(format!("{}\n", self.world.host(host).name).into_bytes().into()),
-            _ => None,
-        }
+        let disk = &self.world.host(host).engine.paths;
+        disk.written().file(path).map(|file| file.content.clone()).or_else(|| disk.standard_content(path))
     }
 
     /// The sorted entries written in a host's folder, as (name, is a folder).

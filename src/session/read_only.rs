@@ -27,16 +27,32 @@ const READ_ONLY_SUBCOMMANDS: &[&str] = &[
 
 /// Whether a script leaves the world unchanged, apart from letting time pass.
 pub(super) fn is_read_only_script(list: &List) -> bool {
+    only_reads(list, is_read_only_program)
+}
+
+/// Also accepts a query over `ssh`. Lessons count that as a change, and stored grades depend on their count.
+pub(super) fn may_run_in_past(list: &List) -> bool {
+    only_reads(list, |words| is_read_only_program(words) || is_remote_query(words))
+}
+
+fn is_remote_query(words: &[Option<&str>]) -> bool {
+    let [Some("ssh"), host, command @ ..] = words else { return false };
+    let Some(command) = command.iter().copied().collect::<Option<Vec<_>>>() else { return false };
+    let has_option = host.is_some_and(|word| word.starts_with('-'));
+    !has_option && !command.is_empty() && parse_script(&command.join(" ")).is_ok_and(|list| is_read_only_script(&list))
+}
+
+fn only_reads(list: &List, is_query: fn(&[Option<&str>]) -> bool) -> bool {
     list.commands().into_iter().all(|command| {
         let in_redirects = command.redirects.iter().flat_map(|redirect| redirect.target.substitutions());
         let is_read_only = match command.kind {
             Kind::Raw => lab_command(command).is_some_and(|command| command.is_read_only()),
             Kind::Arithmetic => false,
-            _ => is_read_only_program(&command.literal_words()),
+            _ => is_query(&command.literal_words()),
         };
         is_read_only
             && !command.redirects.iter().any(writes_file)
-            && command.substitutions().into_iter().chain(in_redirects).all(is_read_only_script)
+            && command.substitutions().into_iter().chain(in_redirects).all(|inner| only_reads(inner, is_query))
     })
 }
 

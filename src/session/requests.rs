@@ -209,19 +209,19 @@ impl Session {
 
     /// Delivers a response or a timer to a terminal's process.
     pub(super) fn handle_client_event(&mut self, id: TerminalId, event: ClientEvent) {
-        if let ClientEvent::Heard { outcome, took, .. } = &event {
-            self.log_response(id, outcome, *took);
+        if let ClientEvent::Heard { outcome, took, request, .. } = &event {
+            self.log_response(id, *request, outcome, *took);
         }
         let Some(process) = self.terminals[id.0].process.as_mut() else { return };
         match (process, event) {
             (
                 Process::Browser { client, to, http_request, times, failed },
-                ClientEvent::Heard { outcome, took, .. },
+                ClientEvent::Heard { outcome, took, request, .. },
             ) => {
                 *times -= 1;
                 *failed |= outcome.word() != "ok";
                 let (client, to, http_request, times, failed) = (*client, *to, http_request.clone(), *times, *failed);
-                let line = self.response_line(&outcome, took);
+                let line = self.response_line(request, &outcome, took);
                 self.terminals[id.0].print_message(line.line());
                 if times == 0 {
                     return self.end_process(id, client, i32::from(failed));
@@ -310,7 +310,7 @@ impl Session {
     }
 
     /// The line that `open` prints for one request.
-    pub(super) fn response_line(&self, outcome: &Outcome, took: Duration) -> Text {
+    pub(super) fn response_line(&self, number: u64, outcome: &Outcome, took: Duration) -> Text {
         let took = reach::readable(took);
         let error = match outcome {
             Outcome::Answered(response) => {
@@ -330,7 +330,11 @@ impl Session {
             Outcome::NoAnswer => t!(open_no_response),
             other => reach::outcome_text(other),
         };
-        if self.is_restricted() { t!(restricted_open_failed, error, took) } else { t!(open_failed, error, took) }
+        if self.is_restricted() {
+            t!(restricted_open_failed, error, took)
+        } else {
+            t!(open_failed, error, took, number)
+        }
     }
 }
 

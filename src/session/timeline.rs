@@ -16,7 +16,7 @@ mod undo;
 pub use editing::EditorNotice;
 pub use journal::JournalItem;
 
-use super::read_only::is_read_only_script;
+use super::read_only::may_run_in_past;
 use super::replay::{Observed, Script};
 use super::shell::{LabCommand, ShellError, Verb, lab_command, parse_script};
 use super::{Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId};
@@ -376,7 +376,7 @@ impl Timeline {
             return Ok(EnterOutcome::Begun);
         }
         let view = self.session();
-        if !is_read_only_script(&list) {
+        if !may_run_in_past(&list) {
             let may_fork = self.fork_refusal().is_none();
             return if may_fork { Ok(EnterOutcome::Asks) } else { Err(TravelError::Past(view.world().now())) };
         }
@@ -393,6 +393,18 @@ impl Timeline {
         let (mut session, terminal) = self.start_aside(id);
         session.submit(terminal, text);
         Ok(EnterOutcome::Aside { session, terminal })
+    }
+
+    /// Starts a `cat` in a temporary copy, so that its terminal need not be free. `None` for any other line.
+    pub(crate) fn read_aside(&self, id: TerminalId, text: &str) -> Option<(Box<Session>, TerminalId)> {
+        let list = parse_script(text).ok()?;
+        let only_prints = list.commands().iter().all(|command| command.name() == Some("cat"));
+        if self.is_restricted() || !only_prints || !may_run_in_past(&list) {
+            return None;
+        }
+        let (mut session, terminal) = self.start_aside(id);
+        session.submit(terminal, text);
+        Some((session, terminal))
     }
 
     /// Gives the viewed session a checkpoint from just before the event that a `why` command explains, to shorten its

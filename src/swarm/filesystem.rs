@@ -33,9 +33,25 @@ const STANDARD_FILES: &str = "/etc/environment /etc/fstab /etc/group /etc/hostna
 
 /// A host's disk: the standard paths, plus the files written by users and containers. Volumes are directories on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct HostFileSystem(Tree, WithheldFiles);
+pub struct HostFileSystem(Tree, WithheldFiles, Hostname);
+
+/// The content of `/etc/hostname`.
+type Hostname = Arc<[u8]>;
 
 impl HostFileSystem {
+    pub(crate) fn set_hostname(&mut self, name: &str) {
+        self.2 = format!("{name}\n").into_bytes().into();
+    }
+
+    /// The content of a standard file that nobody has written, if it is modelled.
+    pub(crate) fn standard_content(&self, path: &str) -> Option<Arc<[u8]>> {
+        match path {
+            "/dev/null" => Some(Arc::default()),
+            "/etc/hostname" => Some(self.2.clone()),
+            _ => None,
+        }
+    }
+
     /// Whether a file or directory exists.
     pub fn has(&self, path: &str) -> bool {
         let path = normalize_path(path);

@@ -274,6 +274,9 @@ impl Proxy {
             cx.report.notes.push(t!(proxy_no_backend, pool = forward.pool));
             if is_nginx {
                 cx.report
+                    .notes
+                    .extend(pool.backends().find_map(|backend| nginx::stale_address(pool, backend, cx.network)));
+                cx.report
                     .errors
                     .push(nginx::upstream_error("no live upstreams while connecting to upstream", &forward));
             }

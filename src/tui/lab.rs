@@ -244,6 +244,9 @@ impl Lab {
         if let Some(position) = self.narration.stop_before(&self.timeline, until) {
             return self.seek_position(position);
         }
+        if self.stop_at_harm(until) {
+            return;
+        }
         let past = self.timeline.is_past();
         let stop = match &mut self.lesson {
             Some(lesson) if !past => lesson.run(&mut self.timeline, until),

@@ -6,7 +6,7 @@ use crate::lesson::StepText;
 use crate::lesson::evaluation::StepView;
 use crate::lesson::own_swarm::OwnSwarms;
 use crate::observe::{Task, View, WorldView, live};
-use crate::session::{Session, TerminalId, Timeline, is_read_only_line};
+use crate::session::{Session, is_read_only_line};
 use crate::swarm::daemon::Container;
 use crate::swarm::orchestrator::WORST_CASE_LABEL;
 use std::collections::BTreeMap;
@@ -46,6 +46,7 @@ impl Failure {
         }
         let before = WorldView(self.origin.world());
         let after = WorldView(copy.world());
+        let mut has_failed_task = false;
         for service in before.services().unwrap_or_default().iter() {
             let [earlier, count] = [before, after].map(|view| live::replicas(&view, &service.name).unwrap_or(0));
             if count < earlier {
@@ -55,23 +56,16 @@ impl Failure {
                 facts.extend(is_unnoticed.then(|| t!(lesson_trial_unnoticed)));
                 facts.extend(has_abandoned_slots(after, &service.name).then(|| t!(lesson_trial_not_replaced)));
             }
-            facts.extend(task_problems(&self.origin, copy, &service.name));
+            let problems = task_problems(&self.origin, copy, &service.name);
+            has_failed_task |= !problems.is_empty();
+            facts.extend(problems);
         }
         facts.extend(lost_data(&self.origin, copy));
         let (key, value) = WORST_CASE_LABEL;
-        if self.commands.contains(&format!("{key}={value}")) {
+        if has_failed_task && self.commands.contains(&format!("{key}={value}")) {
             facts.push(t!(lesson_trial_race, label = key));
         }
         facts
-    }
-
-    /// The copy's history and its terminal.
-    pub(in crate::lesson) fn timeline(&self) -> Result<(Timeline, TerminalId), Text> {
-        let copy = self.copy.as_ref().filter(|_| !self.commands.is_empty());
-        let copy = copy.ok_or_else(|| t!(lesson_trial_no_copy, number = self.number))?;
-        let name = format!("trial {}", self.number);
-        let excerpt = Timeline::excerpt(&self.origin, copy, name, t!(lesson_trial_read_only));
-        excerpt.map_err(|error| error.to_string().to_text())
     }
 }
 

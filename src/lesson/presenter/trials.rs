@@ -13,6 +13,7 @@ use crate::session::{TerminalId, Timeline};
 /// A failed trial that the student is looking at. Their own lab stands still meanwhile.
 pub(crate) struct OpenTrial {
     pub number: usize,
+    /// It opens at the moment of the harm.
     pub timeline: Timeline,
     pub terminal: TerminalId,
 }
@@ -72,7 +73,7 @@ impl LessonPresenter {
                 t!(lesson_trial_choose, numbers)
             }));
         };
-        Some(failure.timeline().map(|(mut timeline, terminal)| {
+        Some(failure.timeline(self.guide.flow.own_swarms()).map(|(mut timeline, terminal)| {
             timeline.set_locale(self.locale);
             timeline.set_in_lesson(true);
             OpenTrial { number: failure.number, timeline, terminal }
@@ -93,30 +94,20 @@ impl LessonPresenter {
         Some(t!(lesson_trials_failed, count = self.failures().count(), total)).filter(|_| total > 0)
     }
 
-    /// The failed trials with their accounts. `None` unless a trial has failed.
+    /// The headlines of the failed trials. `None` unless a trial has failed.
     pub(super) fn trials_text(&self) -> Option<String> {
         let invitation = self.message(t!(lesson_trial_invitation, number = self.default_trial()?));
         let heading = self.message(self.trials_heading()?);
-        let mut list = String::new();
-        let mut accounts = String::new();
-        for failure in self.failures() {
-            list += &self.item("- ", &self.headline(failure));
-            if self.live {
-                accounts += &format!("\n{}\n", self.message(t!(lesson_trial_title, number = failure.number)));
-                accounts.extend(self.account(failure).iter().map(|fact| self.item("- ", fact)));
-            } else {
-                list.extend(self.account(failure).iter().map(|fact| self.item("    ", fact)));
-            }
-        }
+        let list = String::from_iter(self.failures().map(|failure| self.item("- ", &self.headline(failure))));
         // The pane is read from its first page, and plain text from its end.
         Some(if self.live {
-            format!("{heading}\n{invitation}\n{list}{accounts}")
+            format!("{heading}\n{invitation}\n{list}")
         } else {
             format!("{heading}\n{list}\n{invitation}\n")
         })
     }
 
-    /// What an open trial shows at its end, in a console of this width.
+    /// What an open trial shows where it stops, in a console of this width.
     pub(crate) fn trial_text(&self, number: usize, trial: &Timeline, width: Option<usize>) -> String {
         let Some(failure) = self.failures().find(|failure| failure.number == number) else { return String::new() };
         let presenter = Self { width: width.unwrap_or(self.width), ..self.clone() };

@@ -43,6 +43,14 @@ impl Survey<'_> {
             Some(probe(host, binding.published))
         };
         let mut probes: Vec<Probe> = containers.iter().filter_map(bound).collect();
+        // Until an update to host mode has replaced them, the old tasks still answer through the routing mesh.
+        let mut old_ports =
+            containers.iter().filter_map(|(_, container)| container.task()).flat_map(|task| task.ports.iter());
+        if let Some(old) =
+            old_ports.find(|old| old.ingress && old.published == port.published && old.protocol == port.protocol)
+        {
+            return self.entry_nodes.iter().map(|host| probe(host, old.published)).collect();
+        }
         if service.spec.mode == Mode::Global && port.published > 0 {
             let occupied: BTreeSet<HostId> = containers.iter().map(|(host, _)| host.id).collect();
             let expected = self.global_hosts(service);

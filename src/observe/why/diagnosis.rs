@@ -20,6 +20,8 @@ mod exit;
 mod failure;
 mod finding;
 mod flags;
+pub(crate) mod focus;
+mod focused;
 mod group;
 mod harm;
 mod image;
@@ -28,6 +30,7 @@ mod membership;
 mod names;
 mod network;
 mod node;
+mod obeyed;
 mod overload;
 mod overview;
 mod partition;
@@ -53,7 +56,7 @@ mod trial;
 mod update;
 mod verdict;
 
-pub(crate) use answer::evidence_only;
+pub(crate) use answer::{evidence_only, without_repair};
 pub(crate) use context::Command;
 pub(crate) use names::host_variable;
 pub(crate) use trial::{Abort, Sandbox};
@@ -69,9 +72,12 @@ use answer::Answer;
 use assessment::Assessment;
 use context::Context;
 use finding::{Finding, Severity, argument, message_id};
+use focus::Focus;
 
 /// The situation in which a question is asked.
+#[derive(Clone, Copy)]
 pub(crate) struct Question<'a> {
+    pub(crate) focus: &'a Focus,
     pub(crate) world: &'a World,
     /// The host on which a suggested command will be typed.
     pub(crate) here: HostId,
@@ -81,6 +87,23 @@ pub(crate) struct Question<'a> {
     pub(crate) ufw: &'a [(HostId, u16, String)],
     /// The lab on whose copies commands are tried. Without it, an answer has the untried command of its rule.
     pub(crate) lab: Option<&'a dyn Sandbox>,
+}
+
+impl<'a> Question<'a> {
+    /// A question about a world alone, whose answer tries nothing.
+    fn about(world: &'a World) -> Self {
+        Self { focus: &focus::EVERYTHING, world, here: HostId(0), commands: &[], ufw: &[], lab: None }
+    }
+}
+
+/// An answer for each subject of the question's focus that something explains, with its argument of `why`.
+pub(crate) fn answer_focus(question: &Question<'_>, events: focused::Events<'_>) -> Vec<(String, Explanation)> {
+    let name = match question.focus.subjects.first() {
+        Some(focus::Subject::Named(name)) => name,
+        _ => "leader",
+    };
+    let swarm = &swarm_for(question, name);
+    focused::answers(&Context::new(question, &question.world.only(swarm), swarm), events)
 }
 
 /// The swarm that a question is about: the one that has the service, the user's for a question without a subject, and
@@ -157,8 +180,9 @@ fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, E
         let events = events.as_ref().map_err(Clone::clone)?;
         let number = number.and_then(|text| text.trim_start_matches('#').parse().ok());
         let trace = cx.world.env.requests().request_trace(number, cx.world.now()).ok_or(Error(t!(why_no_requests)))?;
-        let finding = if number.is_some() { request::diagnose(cx, &trace) } else { request::diagnose_last(cx, &trace) };
-        return Ok(answer.with_path(finding, events));
+        let finding =
+            if number.is_some() { request::diagnose_past(cx, &trace) } else { request::diagnose_last(cx, &trace) };
+        return Ok(answer.with_path(vec![finding], events));
     }
     if let Ok(subject) = Subject::find(&cx.history, name) {
         let findings = subject_findings(cx, assessment, &subject, name);

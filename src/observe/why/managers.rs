@@ -11,7 +11,16 @@ use crate::observe::WorldView;
 use crate::swarm::object::Role;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{Host, World};
 use std::collections::BTreeSet;
+
+/// Whether a host's present node is a worker, and still has a Raft member.
+pub(super) fn is_demoted(world: &World, host: &Host) -> bool {
+    let Some(state) = world.last_committed() else { return false };
+    let Some(own) = &host.disk.node else { return false };
+    let node = state.nodes.values().find(|node| node.id == own.id);
+    node.is_some_and(|node| node.role == Role::Worker && state.member_of_node(node.key).is_some())
+}
 
 impl History<'_> {
     pub(super) fn cause_of_election(&self, at: usize) -> Option<usize> {
@@ -204,7 +213,12 @@ impl History<'_> {
             }
             let stale = members.iter().filter(|member| member.left.is_some());
             for host in stale.map(|member| member.host).collect::<BTreeSet<_>>() {
-                out.detail(t!(why_stale_member, node = self.world.env.name(host)));
+                let node = self.world.env.name(host);
+                if is_demoted(self.world, self.world.host(host)) {
+                    out.detail(t!(why_demoted_member, node));
+                } else {
+                    out.detail(t!(why_stale_member, node));
+                }
             }
         }
         for fault in faults {

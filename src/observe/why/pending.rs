@@ -128,10 +128,7 @@ pub(super) fn never_retried_note(history: &History<'_>, task: &Task) -> Option<T
     let stored = manager.state.tasks.values().find(|other| other.id.has_text(&task.id))?;
     let service = manager.state.services.get(stored.service)?;
     let waits = stored.node.is_none() && stored.status.state == TaskState::Pending && stored.status.err.is_some();
-    if !waits
-        || stored.spec_version >= service.spec_version
-        || manager.leader.as_ref()?.scheduler()?.looks_at(stored.key)
-    {
+    if !waits || manager.leader.as_ref()?.scheduler()?.looks_at(stored.key) {
         return None;
     }
     let changed = history

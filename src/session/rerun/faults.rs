@@ -13,7 +13,7 @@ impl Session {
     /// A function that gives the present state as it would be with only some faults, or `None` once the budget is spent.
     pub(in crate::session) fn fault_replayer(&self) -> impl FnMut(&[&Injection]) -> Option<World> {
         // Pinned settings are not inputs, so a session that has them cannot be replayed.
-        let mut budget = if self.pinned.has_scheduling() || self.is_excerpt { 0 } else { BUDGET };
+        let mut budget = if self.pinned.has_scheduling() || self.excerpt_focus.is_some() { 0 } else { BUDGET };
         move |injections| {
             budget = budget.checked_sub(self.position())?;
             self.rerun_with(injections)

@@ -5,6 +5,7 @@
 use super::{Timeline, checkpoint_if_due};
 use crate::engine::Time;
 use crate::i18n::Text;
+use crate::predicate::Focus;
 use crate::session::replay::Script;
 use crate::session::{ReplayError, Session, TerminalId};
 use std::sync::Arc;
@@ -20,15 +21,17 @@ pub(super) struct Excerpt {
 
 impl Timeline {
     /// The history from `origin` to `end`, in which one new terminal has run commands. Also returns that terminal.
+    /// `why` answers there with `focus`.
     pub(crate) fn excerpt(
         origin: &Session,
         end: &Session,
         name: String,
         refusal: Text,
+        focus: Focus,
     ) -> Result<(Self, TerminalId), ReplayError> {
         let script = Script { inputs: end.inputs.clone(), end: end.moment() };
         let mut session = origin.clone();
-        session.is_excerpt = true;
+        session.excerpt_focus = Some(Arc::new(focus));
         // The first input opens the terminal, which then exists at every moment.
         script.step(&mut session)?;
         session.discard_output();

@@ -116,6 +116,8 @@ impl Host {
         description: Arc<NodeDescription>,
         disk_latency: Duration,
     ) -> Self {
+        let mut engine = Engine::default();
+        engine.paths.set_hostname(&name);
         Self {
             id,
             name,
@@ -132,7 +134,7 @@ impl Host {
             clock: Clock::default(),
             broken: None,
             disk: Disk { latency: disk_latency, ..Disk::default() },
-            engine: Engine::default(),
+            engine,
             manager: None,
             agent: None,
             setup: None,

@@ -49,6 +49,13 @@ impl Clock {
         self.is_speed_chosen = true;
     }
 
+    /// Starts time at the lowest speed, from real time upwards, at which a virtual span passes within `real`.
+    pub(super) fn play_within(&mut self, span: Duration, real: Duration) {
+        let speed = (NORMAL_SPEED..SPEEDS.len()).find(|index| real * i64::from(SPEEDS[*index] / 1_000) >= span);
+        self.speed = speed.unwrap_or(SPEEDS.len() - 1);
+        self.running = true;
+    }
+
     /// Stops time if it runs for any reason, and otherwise starts it.
     pub(super) fn toggle(&mut self, is_waiting: bool) {
         self.running = !self.running && !is_waiting;

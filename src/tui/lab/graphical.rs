@@ -207,6 +207,7 @@ impl Lab {
                 line.insert_str(&text);
                 self.console.set_line(line);
             }
+            PaneInput::Insert(text) if self.editor.is_some() => self.run_beside_editor(&text),
             PaneInput::Insert(text) => (self.console.line, self.console.menu) = (text.as_str().into(), None),
             PaneInput::Press(name) => return self.press(&name),
             PaneInput::Complete(index) => {

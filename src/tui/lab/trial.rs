@@ -5,6 +5,7 @@
 
 use super::controls::Clock;
 use super::{Focus, Lab};
+use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::lesson::{OpenTrial, TrialInput};
 use crate::session::{TerminalId, Timeline};
@@ -12,10 +13,15 @@ use crate::tui::pane::lesson::LessonPane;
 use crate::tui::pane::views::ViewPane;
 use std::mem::replace;
 
+/// The longest that a trial plays, in real time.
+const PLAYING_TIME: Duration = Duration::from_secs(8);
+
 /// The student's lab while a trial is open.
 pub(super) struct SuspendedLab {
     /// The number of that trial.
     pub trial: usize,
+    /// When its harm can be seen.
+    harm: Time,
     pub timeline: Timeline,
     pub lesson: LessonPane,
     terminal: TerminalId,
@@ -40,6 +46,9 @@ impl Lab {
         let input = TrialInput::of(text);
         if input != TrialInput::Lab {
             self.leave_trial();
+        } else if self.clock.running {
+            // A question that is typed during the playback is about the harm.
+            self.stop_at_harm(self.timeline.present().world().now());
         }
         input == TrialInput::Leave || text.trim().is_empty()
     }
@@ -52,7 +61,10 @@ impl Lab {
         self.leave_trial();
         let Some(lesson) = self.lesson.take() else { return };
         timeline.resize(terminal, self.timeline.present().terminal(self.terminal).width);
+        let harm = timeline.now();
+        let rewound = timeline.seek(timeline.start_time());
         self.suspended = Some(Box::new(SuspendedLab {
+            harm,
             trial: number,
             lesson,
             views: replace(&mut self.views, ViewPane::new(&timeline)),
@@ -65,6 +77,20 @@ impl Lab {
         self.console.close_pager();
         self.console.set_evidence(Vec::new());
         self.after_rewrite();
+        if rewound.is_ok() && self.timeline.now() < harm {
+            self.clock.play_within(harm - self.timeline.now(), PLAYING_TIME);
+        }
+    }
+
+    /// Pauses an open trial at its harm, if that comes by `until`. Returns whether it did.
+    pub(super) fn stop_at_harm(&mut self, until: Time) -> bool {
+        let Some(harm) = self.suspended.as_ref().map(|own| own.harm) else { return false };
+        if harm <= self.timeline.now() || until < harm {
+            return false;
+        }
+        let result = self.timeline.seek(harm);
+        self.after_seek(result);
+        true
     }
 
     /// Returns to the student's lab, if a trial is open.
@@ -88,9 +114,10 @@ impl Lab {
 
     /// Ends the transcript of a trial with its result. A graphical front end has that in the lesson's panel.
     pub(super) fn print_trial_result(&mut self) {
-        let Some(own) = self.suspended.as_ref().filter(|_| !self.is_graphical && !self.timeline.is_past()) else {
+        let Some(own) = &self.suspended else { return };
+        if self.is_graphical || (self.timeline.is_past() && self.timeline.now() != own.harm) {
             return;
-        };
+        }
         let text = own.lesson.presenter.trial_text(own.trial, &self.timeline, Some(self.console.width().into()));
         self.console.open_pager("trial");
         self.console.print(&text);

@@ -32,6 +32,17 @@ impl Lab {
         self.print_trial_result();
     }
 
+    /// Prints a file while the editor holds the terminal. Any other line waits at the prompt.
+    pub(super) fn run_beside_editor(&mut self, text: &str) {
+        let Some((session, terminal)) = self.timeline.read_aside(self.terminal, text) else {
+            self.console.line = text.into();
+            return self.print_notice(&t!(ui_waits_for_editor, command = text));
+        };
+        let echo = self.console.echo(self.timeline.prompt(self.terminal).to_string(), text);
+        self.console.print(&echo);
+        self.run_in_past(*session, terminal, text);
+    }
+
     /// Prints a notice above the prompt.
     pub(crate) fn print_notice(&mut self, text: &Text) {
         self.print_journal();

@@ -34,6 +34,15 @@ export function Console({ lab }: { lab: Lab }) {
   );
 }
 
+/** The output alone, to read while the editor has the keyboard. */
+export function Transcript({ lab }: { lab: Lab }) {
+  return (
+    <section class="console transcript" aria-label={t("console")} translate={false}>
+      <Output lab={lab} keepsColumns />
+    </section>
+  );
+}
+
 /** The part of the output that holds a step's evidence, with the command if that comes directly before it. */
 function evidenceSpan(log: HTMLElement): { top: number; bottom: number } | undefined {
   const evidence = [...log.querySelectorAll<HTMLElement>("[data-evidence]")];
@@ -59,7 +68,7 @@ function lastOutputHeight(log: HTMLElement): number {
   return command && last ? last.offsetTop + last.offsetHeight - command.offsetTop + 2 * MARGIN_PX : 0;
 }
 
-function Output({ lab }: { lab: Lab }) {
+function Output({ lab, keepsColumns }: { lab: Lab; keepsColumns?: boolean }) {
   const [log, ruler] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
   const lines = lab.output.value;
   const tables = useMemo(() => tableColumns(lines), [lines]);
@@ -71,7 +80,8 @@ function Output({ lab }: { lab: Lab }) {
     const span = evidenceSpan(log.current);
     log.current.style.setProperty("--output-height", `${lastOutputHeight(log.current)}px`);
     log.current.style.setProperty("--evidence-height", `${span ? span.bottom - span.top : 0}px`);
-    log.current.scrollTo(0, lab.prompt.peek()?.busy ? log.current.scrollHeight : restingTop(log.current));
+    const followsOutput = lab.prompt.peek()?.busy && !lab.editor.peek();
+    log.current.scrollTo(0, followsOutput ? log.current.scrollHeight : restingTop(log.current));
   };
   useLayoutEffect(scroll, [lines, busy]);
 
@@ -79,7 +89,7 @@ function Output({ lab }: { lab: Lab }) {
     let reported = 0;
     const observer = new ResizeObserver(([entry]) => {
       const columns = Math.floor((entry?.contentRect.width ?? 0) / (ruler.current?.getBoundingClientRect().width || 8));
-      if (columns !== reported) lab.send({ columns });
+      if (columns !== reported && !keepsColumns) lab.send({ columns });
       reported = columns;
       // Scrolling may resize the output, which an observer must not do.
       requestAnimationFrame(scroll);

@@ -6,7 +6,7 @@ import { SeedsDialog } from "../compare/Seeds";
 import { t } from "../messages";
 import { Present } from "../present/Present";
 import { Dialog, Submit } from "../ui/Dialogs";
-import { Console } from "./Console";
+import { Console, Transcript } from "./Console";
 import { Editor } from "./Editor";
 import { keepFocusInPrompt } from "./focus";
 import { Lesson } from "./Lesson";
@@ -42,6 +42,7 @@ function Workspace({ lab }: { lab: Lab }) {
           <Suggestions lab={lab} />
           <Stage lab={lab} />
           {input}
+          {editor && <Transcript lab={lab} />}
           <Metrics lab={lab} />
         </div>
       )}

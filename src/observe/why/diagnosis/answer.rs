@@ -29,6 +29,11 @@ pub(super) struct Answer<'a> {
 impl Answer<'_> {
     pub(super) fn of(&self, mut findings: Vec<Finding>) -> Explanation {
         findings.sort_by_key(|finding| (finding.severity, !finding.is_data_loss, finding.is_past, finding.is_setting));
+        self.in_order(findings)
+    }
+
+    /// The answer that leads with the first finding.
+    pub(super) fn in_order(&self, mut findings: Vec<Finding>) -> Explanation {
         let mut causes = BTreeSet::new();
         findings.retain(|finding| causes.insert(finding.cause.to_string()));
         let mut findings = with_notes_merged(findings).into_iter();
@@ -56,12 +61,17 @@ impl Answer<'_> {
     }
 
     /// The answer for a request, with its path as the evidence.
-    pub(super) fn with_path(&self, finding: Finding, path: &Explanation) -> Explanation {
-        let mut finding = self.tried(finding);
+    pub(super) fn with_path(&self, findings: Vec<Finding>, path: &Explanation) -> Explanation {
+        let mut findings = findings.into_iter();
+        let Some(first) = findings.next() else { return path.clone() };
+        let others = findings.filter(|other| other.cause != first.cause).map(|other| other.summary()).collect();
+        let mut finding = self.tried(first);
         let quoted = path.to_string();
         finding.reversed.retain(|own| argument(own, "command").is_none_or(|line| !quoted.contains(&line.to_string())));
         let path = path.lines.iter().filter(|line| **line != Line::Blank).cloned().collect();
-        three_parts(self.cx, finding.lines([Line::Indented(path)]))
+        let mut out = three_parts(self.cx, finding.lines([Line::Indented(path)]));
+        list(&mut out, others, MAX_OTHERS);
+        out
     }
 
     /// Looks for a repair of the subject, and of whatever else suffers from the finding's cause.
@@ -167,6 +177,16 @@ pub(crate) fn evidence_only(answer: Explanation, assessments: &[Assessment]) -> 
     out.extend(answer.lines.into_iter().take(end).skip_while(|line| *line != heading));
     out.note(t!(lesson_why_withheld));
     out
+}
+
+/// An answer that ends before its next step.
+pub(crate) fn without_repair(mut answer: Explanation) -> Explanation {
+    let next = Line::Note(t!(answer_next));
+    if let Some(end) = answer.lines.iter().position(|line| *line == next) {
+        answer.lines.truncate(end);
+        answer.note(t!(lesson_why_withheld));
+    }
+    answer
 }
 
 pub(super) fn list(out: &mut Explanation, others: Vec<Text>, limit: usize) {

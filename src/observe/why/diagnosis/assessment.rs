@@ -12,7 +12,7 @@ use super::{
     request, service,
 };
 use crate::i18n::{Text, t};
-use crate::net::{HostId, Quality};
+use crate::net::Quality;
 use crate::swarm::object::Service;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::swarms::Swarm;
@@ -199,7 +199,7 @@ impl Assessment {
     /// Only the verdicts on the services and on the control plane, which cost less than the findings and do not depend
     /// on the commands that were typed.
     pub(crate) fn verdicts_of(world: &World, swarm: &Swarm) -> [Verdict; 2] {
-        let question = &Question { world, here: HostId(0), commands: &[], ufw: &[], lab: None };
+        let question = &Question::about(world);
         let world = world.only(swarm);
         let cx = &Context::new(question, &world, swarm);
         [Verdict::of_services(cx, &status::statuses(cx, |_| true)), Verdict::of_control_plane(cx)]
@@ -207,18 +207,15 @@ impl Assessment {
 
     /// Why a probe fails, as `why request` would say. `world` must be [restricted](World::only) to the swarm.
     pub(crate) fn cause_of(world: &World, swarm: &Swarm, probe: &Probe) -> Option<Cause> {
-        let question = Question { world, here: HostId(0), commands: &[], ufw: &[], lab: None };
+        let question = Question::about(world);
         let cx = &Context::new(&question, world, swarm);
-        let mut traces =
-            [Prober::patient(world), Prober::new(world)].into_iter().filter_map(|prober| prober.trace(probe));
-        let finding = traces.find_map(|traced| diagnose_probe(cx, &traced))?;
-        Some(Cause::of(finding))
+        explain_probe(cx, probe).map(Cause::of)
     }
 
     /// The errors and warnings about the settings of each service and about tasks that do not start, with its name.
     /// `world` must be [restricted](World::only) to the swarm.
     pub(crate) fn faults_of_services(world: &World, swarm: &Swarm) -> Vec<(String, Cause)> {
-        let question = Question { world, here: HostId(0), commands: &[], ufw: &[], lab: None };
+        let question = Question::about(world);
         let cx = &Context::new(&question, world, swarm);
         let mut faults = Vec::new();
         for own in cx.services() {
@@ -426,9 +423,15 @@ fn probe_failure(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
     (finding.severity == Severity::Error).then(|| Entry::new(&status.name, Topic::Request, finding))
 }
 
+/// Why a probe fails for a patient client, or else for an ordinary one.
+pub(super) fn explain_probe(cx: &Context<'_>, probe: &Probe) -> Option<Finding> {
+    let probers = [Prober::patient(cx.world), Prober::new(cx.world)];
+    probers.into_iter().filter_map(|prober| prober.trace(probe)).find_map(|traced| diagnose_probe(cx, &traced))
+}
+
 /// Explains the failure of the probe in a [traced](Prober::trace) world.
 fn diagnose_probe(cx: &Context<'_>, world: &World) -> Option<Finding> {
-    let question = Question { world, here: cx.here, commands: cx.commands, ufw: cx.ufw, lab: None };
+    let question = Question { focus: cx.focus, world, here: cx.here, commands: cx.commands, ufw: cx.ufw, lab: None };
     let probed = Context::new(&question, world, cx.swarm);
     let trace = request::newest_failure(&probed, &|trace| !trace.for_another)?;
     Some(request::diagnose(&probed, &trace))

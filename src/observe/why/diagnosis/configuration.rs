@@ -3,9 +3,13 @@
 use super::context::Context;
 use super::finding::Finding;
 use super::{dependency, eviction, image, names, placement, ports, proxy, replicas, request, stack, storage, update};
+use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::daemon::engine::ContainerState;
-use crate::swarm::object::{Mode, Node, Service, TaskState};
+use crate::swarm::object::{Mode, Node, Service, Task, TaskState};
+
+/// The time in which a task that exits on its stop signal is gone, with the wait for gossip.
+pub(super) const USUAL_STOP: Duration = Duration::from_secs(4);
 
 pub(super) const RULES: &[fn(&Context<'_>, &Service) -> Option<Finding>] = &[
     without_tasks,
@@ -71,17 +75,36 @@ pub(super) fn without_tasks(cx: &Context<'_>, service: &Service) -> Option<Findi
 /// The last container that Swarm stopped ignored its stop signal, and the present spec has the same command.
 fn killed_at_stop(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let task = cx.tasks(service).filter(|task| task.status.state == TaskState::Shutdown).max_by_key(|task| task.key)?;
-    let (container, host) = (cx.container_of(task)?, cx.host_of(task)?);
     let (old, new) = (&task.spec.api.container_spec, &service.spec.task.api.container_spec);
     let is_same = (&old.image, &old.command, &old.args, old.init, &old.stop_signal, old.stop_grace_period)
         == (&new.image, &new.command, &new.args, new.init, &new.stop_signal, new.stop_grace_period);
+    if is_same { kill_after_grace(cx, service, task) } else { None }
+}
+
+/// The newest task that was killed after its grace period, whatever its spec. The leader need not know yet.
+pub(super) fn last_stop_killed(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let stopped =
+        cx.tasks(service).filter(|task| task.desired > TaskState::Complete && task.status.state != TaskState::Failed);
+    Vec::from_iter(stopped).into_iter().rev().find_map(|task| kill_after_grace(cx, service, task))
+}
+
+fn kill_after_grace(cx: &Context<'_>, service: &Service, task: &Task) -> Option<Finding> {
+    let container = cx.container_of(task)?;
+    let host = cx.host_of(task)?;
     let ContainerState::Exited { code: 137, at } = container.state else { return None };
     let was_lost = cx.history.host_stop_fault(cx.history.records.partition_point(|record| record.at <= at), host.id);
+    if container.oom_killed || was_lost.is_some() || !cx.focus.covers(at) {
+        return None;
+    }
+    let grace = task.spec.stop_grace_period;
+    if let Some(needed) = container.behaviour.stop.filter(|needed| *needed >= grace) {
+        let finding = Finding::note(t!(cause_stop_too_slow, service = service.name(), needed, grace));
+        return Some(finding.advise(t!(next_longer_grace)).run(cx.inspect(service)));
+    }
     let program = container.program.words.iter().find(|word| !word.ends_with("entrypoint.sh"));
     let shell = program
         .is_some_and(|word| word.ends_with(".sh") || matches!(word.rsplit('/').next(), Some("sh" | "ash" | "bash")));
-    let cause = t!(cause_killed_at_stop, service = service.name(), grace = task.spec.stop_grace_period, shell);
+    let cause = t!(cause_killed_at_stop, service = service.name(), grace, shell);
     let guess = container.has_assumed_stop().then(|| t!(evidence_handler_assumed));
-    (is_same && !container.oom_killed && was_lost.is_none())
-        .then(|| Finding::note(cause).fact(guess).advise(t!(next_handle_signal)).run(cx.list_tasks(service)))
+    Some(Finding::note(cause).fact(guess).advise(t!(next_handle_signal)).run(cx.list_tasks(service)))
 }

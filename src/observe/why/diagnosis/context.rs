@@ -1,6 +1,7 @@
 //! What rules can examine, and how they address a command to the right host.
 
 use super::finding::Finding;
+use super::focus::Focus;
 use super::partition::Partition;
 use super::{Question, Sandbox};
 use crate::engine::Time;
@@ -95,6 +96,7 @@ pub(super) struct Context<'a> {
     /// The world, [restricted](World::only) to the swarm.
     pub(super) world: &'a World,
     pub(super) swarm: &'a Swarm,
+    pub(super) focus: &'a Focus,
     pub(super) history: History<'a>,
     /// The leader's store. Without a leader, rules about its objects stay quiet.
     pub(super) state: Option<&'a State>,
@@ -123,7 +125,7 @@ pub(super) struct Context<'a> {
 
 impl<'a> Context<'a> {
     pub(super) fn new(question: &Question<'a>, world: &'a World, swarm: &'a Swarm) -> Self {
-        let Question { here, commands, ufw, lab, .. } = *question;
+        let Question { focus, here, commands, ufw, lab, .. } = *question;
         let (leader, raft_members) = (world.swarm_leader(), world.raft_members());
         let state = leader.map(|(_, manager)| &*manager.state);
         let backoffs = world.blocking_backoffs();
@@ -141,6 +143,7 @@ impl<'a> Context<'a> {
         Self {
             world,
             swarm,
+            focus,
             history: History::of(world),
             state,
             leader: leader.map(|(host, _)| host).filter(|_| !followers.is_empty()),

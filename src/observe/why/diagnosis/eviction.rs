@@ -53,7 +53,9 @@ fn eviction_at<'a>(cx: &Context<'a>, stop: usize) -> Option<Eviction<'a>> {
 /// The latest eviction of a service's tasks, if it is recent. Services that lost tasks together get the same cause.
 pub(super) fn recent(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let history = &cx.history;
-    let first = history.records.partition_point(|record| cx.world.now() - record.at > REMEMBERED);
+    let first = history
+        .records
+        .partition_point(|record| cx.world.now() - record.at > REMEMBERED || !cx.focus.covers(record.at));
     let is_own = |index: &usize| matches!(history.event_at(*index), TraceEvent::Task { service: owner, .. } if owner == service.name());
     let mut stops = (first..history.records.len()).rev().filter(is_own);
     let Eviction { reason, node, index } = stops.find_map(|stop| eviction_at(cx, stop))?;
@@ -76,6 +78,9 @@ fn marked_down(cx: &Context<'_>, node: &str, index: usize) -> Finding {
     // A longer heartbeat period saves only the tasks that outlive the fault.
     match fault {
         Fault::PowerCut(_) | Fault::StopHost(_) | Fault::StopDaemon(_) | Fault::KillDaemon(_) => finding,
-        _ => finding.advise(t!(next_longer_heartbeat)),
+        _ => {
+            let period = cx.state.and_then(|state| state.cluster.as_ref()).map(|it| it.heartbeat_period);
+            finding.fact(period.map(|period| t!(evidence_heartbeat_period, period))).advise(t!(next_longer_heartbeat))
+        }
     }
 }

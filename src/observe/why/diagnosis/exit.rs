@@ -6,6 +6,7 @@ use super::finding::{Finding, between, shortened, some_of};
 use super::{dependency, names, ports, stack};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
+use crate::observe::log_errors::{abridged, earlier_cause};
 use crate::observe::reach::readable;
 use crate::observe::words::docker_name_of;
 use crate::swarm::daemon::engine::{Container, ContainerState, Gap, Refusal};
@@ -81,7 +82,7 @@ fn essence(line: &str) -> String {
     let message = line
         .split_once("[emerg] ")
         .map_or(line, |(_, rest)| rest.trim_start_matches(|c: char| c.is_ascii_digit() || "#: ".contains(c)));
-    shortened(message.trim(), 110)
+    abridged(message.trim(), 150)
 }
 
 /// One of the last two log lines, if it has one of these lowercase phrases. An earlier error may have been harmless.
@@ -192,7 +193,7 @@ fn unhealthy(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     } else if let Some(port) = probed_port.filter(|_| output.contains("Failed to connect")).filter(|_| never_passed) {
         Finding::error(t!(cause_health_not_listening, name, port)).advise(t!(next_start_period_or_port))
     } else if let Some(line) = output.lines().last() {
-        Finding::error(t!(cause_unhealthy_output, name, output = shortened(line, 110))).advise(t!(next_fix_probe))
+        Finding::error(t!(cause_unhealthy_output, name, output = abridged(line, 150))).advise(t!(next_fix_probe))
     } else {
         Finding::error(t!(cause_unhealthy, name, count = check.retries)).advise(t!(next_fix_probe))
     };
@@ -355,6 +356,12 @@ fn exit_code(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let last = log(cx, failure)
         .pop()
         .filter(|line| !container.program.own || container.behaviour.log_errors.iter().any(|error| **error == **line));
+    if let Some(last) = &last
+        && let Some(cause) = earlier_cause(&log(cx, failure))
+    {
+        let lines = format!("{} ... {}", essence(cause), essence(last));
+        return Some(Finding::error(t!(cause_exit_with_lines, name, code, duration, lines)));
+    }
     Some(Finding::error(match last {
         Some(line) => t!(cause_exit_with_log, name, code, duration, line = essence(&line)),
         None => t!(cause_exit, name, code, duration, command = shortened(&container.program.command, 50)),

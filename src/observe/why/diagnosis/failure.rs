@@ -5,6 +5,7 @@ use super::finding::{Finding, Severity, between, shortened, some_of};
 use super::{exit, image, network, node, storage};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
+use crate::observe::log_errors::abridged;
 use crate::observe::storage::{is_config, last_name};
 use crate::observe::words::docker_name_of;
 use crate::shell::quote;
@@ -376,6 +377,6 @@ fn other_error(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let wrappers =
         ["error during container init: ", "failed to create shim task: ", "starting container failed: ", "desc = "];
     let error = wrappers.iter().find_map(|wrapper| between(failure.error, wrapper, "\n")).unwrap_or(failure.error);
-    let cause = t!(cause_start_error, name = failure.name, node = failure.host.name, error = shortened(error, 170));
+    let cause = t!(cause_start_error, name = failure.name, node = failure.host.name, error = abridged(error, 170));
     (!error.is_empty()).then(|| Finding::error(cause))
 }

@@ -82,6 +82,17 @@ pub(super) fn unresolved(cx: &Context<'_>, client: &Client<'_>, name: &str) -> O
     }
 }
 
+/// Why a service's tasks do resolve a name.
+pub(super) fn resolved(cx: &Context<'_>, client: &Service, name: &str) -> Option<Finding> {
+    let owner = cx.services().find(|owner| is_visible(cx, client, owner, name))?;
+    let own_name = name.strip_prefix("tasks.").unwrap_or(name);
+    let networks = networks_with_name(cx, owner, own_name);
+    let network = networks.iter().find(|network| client.spec.task.uses.networks.contains(&network.key))?.name();
+    let is_vip = own_name == name && !owner.endpoint.vips.is_empty();
+    let cause = t!(cause_name_resolves, client = client.name(), name, network, service = owner.name(), is_vip);
+    Some(Finding::note(cause).setting(cx.inspect(owner)))
+}
+
 fn without_record(cx: &Context<'_>, client: &Client<'_>, owner: &Service, name: &str) -> Option<Finding> {
     let running = cx.running(owner);
     if running.is_empty() {

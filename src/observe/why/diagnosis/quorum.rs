@@ -7,6 +7,7 @@ use super::{link, membership, network, node};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::observe::why::explanation::Line;
+use crate::observe::why::managers::is_demoted;
 use crate::swarm::world::quorum::{RaftMember, TcpBackoff};
 use crate::swarm::world::{DaemonState, Host, SWARM_PORT};
 
@@ -23,9 +24,22 @@ fn no_managers(cx: &Context<'_>) -> Option<Finding> {
     Some(Finding::error(t!(cause_no_managers)).rated(Severity::Outage).run(cx.docker_on(worker, "docker info")))
 }
 
+/// The promoted node cannot join Raft beside its old member, so its swarm component stops until the daemon restarts.
+fn second_demotion(cx: &Context<'_>, host: &Host) -> Option<String> {
+    let promote = cx.manager(&format!("docker node promote {}", host.name))?;
+    let demote = cx.manager(&format!("docker node demote {}", host.name))?;
+    let restart = cx.on(host, "sudo systemctl restart docker")?;
+    Some(format!("{promote}; wait 5s; {demote}; wait 1m; {restart}"))
+}
+
 /// Why a member does not vote.
 fn absence(cx: &Context<'_>, member: RaftMember<'_>, members: &[RaftMember<'_>]) -> Option<Finding> {
     let host = member.host;
+    if member.stale && is_demoted(cx.world, host) {
+        let finding = Finding::error(t!(why_demoted_member, node = host.name));
+        let Some(command) = second_demotion(cx, host) else { return Some(finding) };
+        return Some(finding.advise(t!(next_demote_again)).run(command));
+    }
     if member.stale {
         let entry = membership::stale_entry(cx, host).or_else(|| membership::not_in_swarm(cx, host));
         let finding = Finding::error(t!(why_stale_member, node = host.name));

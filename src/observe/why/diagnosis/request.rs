@@ -102,7 +102,9 @@ pub(super) fn recent<'a>(cx: &Context<'a>) -> impl Iterator<Item = Arc<RequestTr
     let mut numbers: Vec<u64> = (table.last_id.saturating_sub(RECENT)..=table.last_id).collect();
     numbers.extend(table.loads().filter_map(|load| load.last_failed()));
     numbers.sort_unstable();
-    numbers.into_iter().rev().filter_map(move |number| table.request_trace(Some(number), now))
+    let focus = cx.focus;
+    let traces = numbers.into_iter().rev().filter_map(move |number| table.request_trace(Some(number), now));
+    traces.filter(move |trace| focus.covers(trace.begun))
 }
 
 /// The newest selected request that failed or got an error page.
@@ -224,7 +226,11 @@ fn server<'a>(cx: &Context<'a>, attempt: &Attempt<'_>) -> Option<&'a Container> 
 /// Whether a service sent a request or was meant to answer it.
 pub(super) fn involves(cx: &Context<'_>, trace: &RequestTrace, service: &Service) -> bool {
     let is_own = |container: &Container| container.task().is_some_and(|task| task.service_id == service.id);
-    let is_target = match &trace.to {
+    is_target(cx, trace, service) || client(cx, trace).is_some_and(|(_, container)| is_own(container))
+}
+
+fn is_target(cx: &Context<'_>, trace: &RequestTrace, service: &Service) -> bool {
+    match &trace.to {
         Target::Name(name) => names::has_name(cx, service, name),
         Target::Address(address, port) => {
             let is_host = address.is_loopback() || cx.world.env.net.host_at(*address).is_some();
@@ -237,8 +243,27 @@ pub(super) fn involves(cx: &Context<'_>, trace: &RequestTrace, service: &Service
                 || cx.tasks(service).any(|task| task.networks.iter().any(|each| each.address == Some(*address)));
             is_vip || is_task() || (is_host && !is_other && (is_port || is_listener()))
         }
-    };
-    is_target || client(cx, trace).is_some_and(|(_, container)| is_own(container))
+    }
+}
+
+/// The service at which a request failed, behind any proxies and callers.
+pub(super) fn failed_service<'a>(cx: &Context<'a>, trace: &RequestTrace) -> Option<&'a Service> {
+    let table = cx.world.env.requests();
+    let mut parts = trace.parts.iter().filter_map(|(_, number)| table.request_trace(Some(*number), cx.world.now()));
+    let inner = parts.find(|part| has_failed(part)).and_then(|part| failed_service(cx, &part));
+    inner.or_else(|| cx.services().find(|service| is_target(cx, trace, service)))
+}
+
+/// Explains a request that may be old. If the present state has no cause, an update or a drain at its time may be one.
+pub(super) fn diagnose_past(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
+    let finding = diagnose(cx, trace);
+    if !finding.is("cause_last_hop") {
+        return finding;
+    }
+    let Some(service) = failed_service(cx, trace) else { return finding };
+    let gap =
+        stop_first(cx, service, trace.begun).or_else(|| replicas::drained_at_once(cx, service, Some(trace.begun)));
+    gap.unwrap_or(finding)
 }
 
 fn attempt<'a>(cx: &Context<'a>, trace: &RequestTrace) -> Option<Attempt<'a>> {

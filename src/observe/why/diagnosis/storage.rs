@@ -85,7 +85,8 @@ pub(super) fn lost_data(cx: &Context<'_>, service: &Service) -> Option<Finding> 
     let (container, History { expected, latest, losses }) = running.iter().find_map(|(_, container)| {
         let history = cx.world.env.databases.of(container.task()?)?;
         let is_back = open.iter().any(|database| database.identity == history.expected.database.identity);
-        (history.losses > 0 && !is_back && !open.is_empty()).then_some((container, history))
+        let is_lost = history.losses > 0 && !is_back && !open.is_empty();
+        (is_lost && cx.focus.covers(history.latest.at)).then_some((container, history))
     })?;
     let name = service.name();
     let node = cx.name(latest.host);
@@ -161,7 +162,10 @@ pub(super) fn separate_volumes(cx: &Context<'_>, service: &Service) -> Option<Fi
     if service.spec.mode.is_by_node() {
         return None;
     }
-    users_of_data(cx, service).iter().find_map(|(mount, hosts)| copies(cx, service, mount, hosts))
+    let mut users = Vec::from_iter(users_of_data(cx, service));
+    // A database matters more than the files beside it.
+    users.sort_by_key(|(mount, hosts)| hosts.values().all(|host| mount.copy_on(host).database.is_none()));
+    users.iter().find_map(|(mount, hosts)| copies(cx, service, mount, hosts))
 }
 
 /// The local data that a service has mounted now, each with the hosts of the tasks that mount it.
@@ -203,6 +207,10 @@ fn copies(cx: &Context<'_>, service: &Service, mount: &DataMount, users: &BTreeM
 
 fn left_behind(cx: &Context<'_>, service: &Service, mount: &DataMount, host: &Host) -> Option<Finding> {
     let home = mount.left_behind(host, data::hosts(cx))?;
+    let starts = cx.running(service).into_iter().filter_map(|(_, container)| container.started_at);
+    if starts.max().is_some_and(|started| !cx.focus.covers(started)) {
+        return None;
+    }
     let current = mount.copy_on(host);
     let constraints = &service.spec.task.constraints;
     // Someone who pins a service elsewhere and puts files there has moved it on purpose.

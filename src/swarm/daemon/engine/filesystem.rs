@@ -74,9 +74,9 @@ impl Container {
         match self.locate(path).disk {
             Some(host_path) => match disk.written().file(&host_path) {
                 Some(file) => Some(file.clone()),
-                // Standard host files exist, but their content is not modelled.
+                // Standard host files exist, but the content of most is not modelled.
                 None => (disk.has(&host_path) && !disk.has_folder(&host_path))
-                    .then(|| self.preexisting_file(Arc::default())),
+                    .then(|| self.preexisting_file(disk.standard_content(&host_path).unwrap_or_default())),
             },
             None => match layer.get(path) {
                 Some(Entry::File(file)) => Some(file.clone()),

@@ -1,0 +1,235 @@
+//! Answers a question that has a [focus](super::focus), with only the findings that bear on it.
+
+use super::answer::Answer;
+use super::assessment::{self, Assessment, Level};
+use super::context::Context;
+use super::finding::{Finding, Severity, message_id};
+use super::focus::{Aspect, Subject};
+use super::replicas::Replicas;
+use super::{
+    change, command, configuration, eviction, failure, image, names, obeyed, overview, placement, ports, replicas,
+    request, service, storage, subject_findings, update,
+};
+use crate::i18n::t;
+use crate::observe::why::subject::Subject as Object;
+use crate::observe::why::{Error, Explanation};
+use crate::swarm::network::path::RequestSource;
+use crate::swarm::object::{Service, TaskState};
+use crate::swarm::requests::RequestDetails;
+use crate::swarm::world::{Probe, RequestTrace};
+use std::sync::Arc;
+
+/// Maximum number of subjects that are explained.
+const MAX_ANSWERS: usize = 3;
+
+type Rule = fn(&Context<'_>, &Service) -> Option<Finding>;
+
+/// Gives the chain of events behind an argument of `why`.
+pub(crate) type Events<'a> = &'a dyn Fn(&str) -> Result<Explanation, Error>;
+
+/// Why fewer replicas run than the spec asks for.
+const SHORTAGE: &[Rule] = &[
+    obeyed::stops_first,
+    obeyed::restart_delay,
+    obeyed::slow_stop,
+    obeyed::one_node,
+    obeyed::undetected_loss,
+    last_drain,
+    eviction::recent,
+    failure::killed,
+    next_task,
+];
+
+fn rules(aspect: Aspect) -> &'static [Rule] {
+    match aspect {
+        Aspect::Data => &[storage::second_server, obeyed::starts_first, storage::lost_data, storage::separate_volumes],
+        Aspect::Exit => &[configuration::last_stop_killed, last_exit, failure::killed],
+        Aspect::Release => &[
+            obeyed::failure_action,
+            obeyed::pace,
+            update::status,
+            update::skipped,
+            image::stale_tag,
+            obeyed::completed,
+        ],
+        Aspect::History => &[obeyed::concurrency, eviction::recent, last_exit, failure::killed, obeyed::replaced_tasks],
+        Aspect::Placement => &[placement::uneven, obeyed::placement, eviction::recent],
+        Aspect::Count => &[
+            obeyed::starts_first,
+            replicas::not_stopped,
+            replicas::stray_container,
+            obeyed::slow_stop,
+            obeyed::concurrency,
+            placement::excluded_nodes,
+            obeyed::replica_count,
+        ],
+        Aspect::NodeState => &[],
+    }
+}
+
+/// An answer for each subject that something explains, with its argument of `why`.
+pub(super) fn answers(cx: &Context<'_>, events: Events<'_>) -> Vec<(String, Explanation)> {
+    let assessment = &Assessment::new(cx);
+    let mut answers = Vec::new();
+    let mut causes = Vec::new();
+    for subject in &cx.focus.subjects {
+        let Some((name, mut findings)) = findings(cx, assessment, subject) else { continue };
+        if findings.first().is_some_and(|first| causes.contains(&first.cause)) {
+            continue;
+        }
+        findings.retain(|finding| !causes.contains(&finding.cause));
+        causes.extend(findings.iter().map(|finding| finding.cause.clone()));
+        let chain = events(&name).ok();
+        let answer = Answer { cx, assessment, subject: &name, events: chain.as_ref() };
+        let explanation = match (subject, &chain) {
+            (Subject::Swarm | Subject::Latency(_), _) if answers.is_empty() && assessment.level > Level::Changing => {
+                overview::brief(cx, assessment, &[])
+            }
+            (Subject::Requests(_), Some(path)) => answer.with_path(findings, path),
+            _ if !findings.is_empty() => answer.in_order(findings),
+            (_, Some(_)) if is_last_change_asked(cx, subject) => answer.in_order(findings),
+            _ => continue,
+        };
+        answers.push((name, explanation));
+        if answers.len() == MAX_ANSWERS {
+            break;
+        }
+    }
+    answers
+}
+
+/// Whether the question is about the very state that the subject's chain of events explains.
+fn is_last_change_asked(cx: &Context<'_>, subject: &Subject) -> bool {
+    match subject {
+        Subject::Leader => true,
+        Subject::Named(name) => cx.focus.asks_about(Aspect::NodeState) && cx.world.host_named(name).is_some(),
+        _ => false,
+    }
+}
+
+/// The argument of `why` for a subject, and its findings, the most telling first.
+fn findings(cx: &Context<'_>, assessment: &Assessment, subject: &Subject) -> Option<(String, Vec<Finding>)> {
+    Some(match subject {
+        Subject::Named(name) => (name.clone(), of_name(cx, assessment, name)),
+        Subject::Leader => ("leader".to_owned(), subject_findings(cx, assessment, &Object::Leader, "leader")),
+        Subject::Swarm | Subject::Latency(_) => (String::new(), Vec::new()),
+        Subject::Requests(step) => {
+            let trace = cx.focus.last_failure(cx.world, step.as_deref())?;
+            (format!("request {}", trace.number), of_request(cx, &trace))
+        }
+        Subject::FailingPort(host, port) => (publisher_name(cx, *port), of_port(cx, assessment, host, *port)?),
+        Subject::OpenPort(port) => (publisher_name(cx, *port), vec![obeyed::published_port(cx, *port)?]),
+        Subject::Lookup(task, name) => (task.to_string(), vec![of_lookup(cx, task, name)?]),
+    })
+}
+
+fn publisher_name(cx: &Context<'_>, port: u16) -> String {
+    ports::publisher(cx, port).map(|(service, _)| service.name().to_string()).unwrap_or_default()
+}
+
+fn apply(cx: &Context<'_>, service: &Service, rules: &[Rule]) -> Vec<Finding> {
+    rules.iter().filter_map(|rule| rule(cx, service)).collect()
+}
+
+fn shortage(cx: &Context<'_>, service: &Service) -> Vec<Finding> {
+    if Replicas::of(cx, service).is_some_and(Replicas::is_short) { apply(cx, service, SHORTAGE) } else { Vec::new() }
+}
+
+fn of_name(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Vec<Finding> {
+    let Ok(object) = Object::find(&cx.history, name) else { return Vec::from_iter(command::refused(cx, &[name])) };
+    let mut faults = subject_findings(cx, assessment, &object, name);
+    faults.sort_by_key(|finding| finding.severity);
+    let (Object::Service(owner) | Object::Task { service: owner, .. }) = &object else {
+        if cx.focus.asks_about(Aspect::NodeState) {
+            faults.extend(cx.world.host_named(name).and_then(|host| obeyed::heartbeat(cx, cx.world.host(host))));
+        } else {
+            faults.retain(|finding| finding.severity <= Severity::Error);
+        }
+        return faults;
+    };
+    faults.retain(|finding| finding.severity <= Severity::Error && !finding.is_data_loss);
+    let Some(service) = cx.service(owner) else {
+        faults.extend(change::removal(cx, |old| **old.name() == **owner));
+        return faults;
+    };
+    faults.extend(shortage(cx, service));
+    let mut findings = Vec::new();
+    for aspect in &cx.focus.aspects {
+        // A missing task falsifies most conditions, but says nothing about lost data, an exit or an update's pace.
+        if *aspect > Aspect::Release {
+            findings.append(&mut faults);
+        }
+        findings.extend(apply(cx, service, rules(*aspect)));
+    }
+    findings.append(&mut faults);
+    findings
+}
+
+/// Whether a finding only says where a request ended, or that a task is on its way.
+fn is_symptom(finding: &Finding) -> bool {
+    finding.is("cause_last_hop") || message_id(&finding.cause).starts_with("why_")
+}
+
+/// Adds why the service that should have answered lacks replicas. That leads if `finding` is only its symptom.
+fn with_shortage(cx: &Context<'_>, finding: Finding, service: Option<&Service>) -> Vec<Finding> {
+    let mut findings = service.map(|service| shortage(cx, service)).unwrap_or_default();
+    findings.retain(|other| !is_symptom(other));
+    if findings.is_empty() || !is_symptom(&finding) {
+        findings.insert(0, finding);
+    }
+    findings
+}
+
+fn of_request(cx: &Context<'_>, trace: &RequestTrace) -> Vec<Finding> {
+    let service = request::failed_service(cx, trace);
+    let mut findings = with_shortage(cx, request::diagnose_past(cx, trace), service);
+    if let Some(service) = service
+        && findings[0].lead.is_none()
+    {
+        findings[0].lead = Some(t!(cause_request_to_failed, service = service.name()));
+    }
+    findings
+}
+
+fn of_port(cx: &Context<'_>, assessment: &Assessment, host: &str, port: u16) -> Option<Vec<Finding>> {
+    let service = ports::publisher(cx, port).map(|(service, _)| service);
+    let address = cx.world.host(cx.world.host_named(host)?).interface;
+    let details = Arc::new(RequestDetails { native: true, ..RequestDetails::default() });
+    let probe = Probe { from: RequestSource::Outside, to: (address, port), entry: None, details };
+    // The survey knows a proxy's routes and every backend, whereas one probe tries `/` on one of them.
+    let statuses = assessment.statuses.iter().filter(|status| service.is_some_and(|own| *own.name() == status.name));
+    let surveyed = assessment::probe_failures(cx, statuses).pop().map(|entry| entry.finding);
+    let finding = surveyed.or_else(|| assessment::explain_probe(cx, &probe))?;
+    Some(with_shortage(cx, finding, service))
+}
+
+fn of_lookup(cx: &Context<'_>, task: &str, name: &str) -> Option<Finding> {
+    let (Object::Service(owner) | Object::Task { service: owner, .. }) = Object::find(&cx.history, task).ok()? else {
+        return None;
+    };
+    let client = cx.service(&owner)?;
+    let mut running = cx.running(client);
+    running.sort_by_key(|(_, container)| container.task().is_none_or(|own| own.name() != task));
+    let Some((host, container)) = running.first() else { return service::reason(cx, client) };
+    names::unresolved(cx, &names::Client::of(cx, host, container), name).or_else(|| names::resolved(cx, client, name))
+}
+
+fn last_drain(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    replicas::drained_at_once(cx, service, Some(cx.world.now()))
+}
+
+/// What the task that is to fill a slot waits for.
+fn next_task(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let is_explained = obeyed::stops_first(cx, service).or_else(|| obeyed::restart_delay(cx, service)).is_some();
+    service::reason(cx, service).filter(|finding| !is_explained || !is_symptom(finding))
+}
+
+/// Why the newest task that ended by itself did so.
+fn last_exit(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let failed = cx.tasks(service).filter(|task| matches!(task.status.state, TaskState::Failed | TaskState::Rejected));
+    failure::diagnose(
+        cx,
+        service,
+        failed.filter(|task| cx.focus.covers(task.status.applied_at)).max_by_key(|task| task.key)?,
+    )
+}

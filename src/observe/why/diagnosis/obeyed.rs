@@ -1,0 +1,226 @@
+//! Rules that name a setting which Swarm has only obeyed. None is a fault, so only a focused question reaches them.
+
+use super::context::Context;
+use super::finding::{Finding, some_of};
+use super::replicas::Replicas;
+use super::{change, node, ports};
+use crate::i18n::{Text, t};
+use crate::observe::why::rollout::is_outdated;
+use crate::observe::words::docker_name_of;
+use crate::swarm::object::{
+    FailureAction, Mode, NodeState, Service, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState,
+};
+use crate::swarm::store::ChangeReason;
+use crate::swarm::world::Host;
+use crate::swarm::world::record::TraceEvent;
+use std::collections::BTreeSet;
+
+fn setting(cx: &Context<'_>, service: &Service, cause: Text) -> Finding {
+    Finding::note(cause).setting(cx.inspect(service))
+}
+
+/// The settings of the update or rollback that is under way, and the word with which their flags start.
+fn rollout(service: &Service) -> Option<(UpdateConfig, &'static str)> {
+    match service.update_status.as_ref()?.state {
+        UpdateState::Updating => Some((service.spec.update, "update")),
+        UpdateState::RollbackStarted => Some((service.spec.rollback, "rollback")),
+        _ => None,
+    }
+}
+
+/// How many replicas a rollout replaces at a time.
+fn batch(config: UpdateConfig, desired: usize) -> usize {
+    if config.parallelism == 0 { desired } else { config.parallelism.min(desired as u64) as usize }
+}
+
+/// The tasks whose containers run, whether or not they are meant to.
+fn alive<'a>(cx: &Context<'a>, service: &Service) -> Vec<&'a Task> {
+    cx.tasks(service).filter(|task| cx.container_of(task).is_some_and(|container| container.runs())).collect()
+}
+
+fn creation_reason(cx: &Context<'_>, task: &Task) -> Option<ChangeReason> {
+    let record = cx.history.creation_record(cx.history.records.len(), task.key)?;
+    let TraceEvent::Task { why, .. } = cx.history.event_at(record) else { return None };
+    Some(*why)
+}
+
+/// An update has stopped tasks whose replacements do not run yet.
+pub(super) fn stops_first(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let (config, kind) = rollout(service).filter(|(config, _)| config.order == UpdateOrder::StopFirst)?;
+    let mut coming =
+        cx.tasks(service).filter(|task| task.desired <= TaskState::Running && task.status.state < TaskState::Running);
+    coming.find(|task| creation_reason(cx, task) == Some(ChangeReason::Update))?;
+    let desired = Replicas::of(cx, service)?.desired;
+    let count = batch(config, desired);
+    let cause = t!(cause_stops_first, service = service.name(), kind, count, desired, parallelism = config.parallelism);
+    Some(setting(cx, service, cause))
+}
+
+/// An update runs a new task beside an old one.
+pub(super) fn starts_first(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let (config, kind) = rollout(service).filter(|(config, _)| config.order == UpdateOrder::StartFirst)?;
+    let running = alive(cx, service).len();
+    let cause = t!(cause_starts_first, service = service.name(), kind, running, parallelism = config.parallelism);
+    (running > Replicas::of(cx, service)?.desired).then(|| setting(cx, service, cause))
+}
+
+pub(super) fn restart_delay(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let delay = service.spec.task.restart.delay;
+    let mut held = cx.tasks(service).filter(|task| task.desired == TaskState::Ready);
+    let task = held.find(|task| match creation_reason(cx, task) {
+        Some(ChangeReason::Restart(_)) => true,
+        // Swarm skips the delay for the tasks of a drained node.
+        Some(ChangeReason::NodeInvalid(old)) => is_on_down_node(cx, cx.tasks(service).find(|task| task.key == old)),
+        _ => false,
+    })?;
+    Some(setting(cx, service, t!(cause_restart_delay, task = docker_name_of(task), delay)))
+}
+
+fn is_on_down_node(cx: &Context<'_>, task: Option<&Task>) -> bool {
+    task.and_then(|task| cx.node_of(cx.host_of(task)?)).is_some_and(|node| node.status.state == NodeState::Down)
+}
+
+/// A task is using its grace period.
+pub(super) fn slow_stop(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let mut stopping = alive(cx, service).into_iter().filter(|task| task.desired > TaskState::Complete);
+    let task = stopping.find(|task| {
+        let is_reachable = cx.host_of(task).is_some_and(|host| node::out_of_contact(cx, host).is_none());
+        is_reachable && cx.world.now() - task.meta.updated_at > super::configuration::USUAL_STOP
+    })?;
+    Some(setting(
+        cx,
+        service,
+        t!(cause_in_grace_period, task = docker_name_of(task), grace = task.spec.stop_grace_period),
+    ))
+}
+
+/// Every replica is on one node, which is out of contact.
+pub(super) fn one_node(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let wanted = cx.tasks(service).filter(|task| task.desired == TaskState::Running);
+    let hosts: Vec<&Host> = wanted.filter_map(|task| cx.host_of(task)).collect();
+    let first = hosts.first()?;
+    node::out_of_contact(cx, first)?;
+    let count = Replicas::of(cx, service)?.desired;
+    if hosts.len() != count || hosts.iter().any(|host| host.id != first.id) {
+        return None;
+    }
+    let mut cause = t!(cause_all_on_one_node, service = service.name(), count, node = first.name);
+    if let Some(flags) = placement_flags(service) {
+        cause = Text::join([cause, t!(cause_placed_by, service = service.name(), flags)], " ");
+    }
+    Some(setting(cx, service, cause))
+}
+
+/// The leader has yet to notice that a task's node is gone.
+pub(super) fn undetected_loss(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let wanted = cx.tasks(service).filter(|task| task.desired == TaskState::Running);
+    wanted.filter_map(|task| cx.host_of(task)).find_map(|host| heartbeat(cx, host))
+}
+
+/// When a node that is out of contact is marked Down.
+pub(super) fn heartbeat(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+    cx.leader?;
+    node::out_of_contact(cx, host)?;
+    let period = cx.state?.cluster.as_ref()?.heartbeat_period;
+    let is_down = cx.node_of(host)?.status.state == NodeState::Down;
+    let finding = Finding::note(t!(cause_heartbeat_period, node = host.name, period, is_down));
+    Some(finding.setting(cx.manager("docker info")))
+}
+
+/// The newest task of the present spec that has failed.
+fn failed_task<'a>(cx: &Context<'a>, service: &Service) -> Option<&'a Task> {
+    let failed = cx.tasks(service).filter(|task| matches!(task.status.state, TaskState::Failed | TaskState::Rejected));
+    failed.filter(|task| !is_outdated(task, service)).max_by_key(|task| task.key)
+}
+
+/// What an update did about the failure of its tasks, unless it rolled back.
+pub(super) fn failure_action(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let config = service.spec.update;
+    let name = service.name();
+    let ratio = f32::from_bits(config.max_failure_ratio_bits).to_string();
+    let cause = match service.update_status.as_ref()?.state {
+        UpdateState::Paused if config.failure_action == FailureAction::Pause => t!(cause_action_pause, service = name),
+        _ if failed_task(cx, service).is_none() => return None,
+        UpdateState::Updating | UpdateState::Completed if config.failure_action == FailureAction::Continue => {
+            t!(cause_action_continue, service = name)
+        }
+        UpdateState::Updating | UpdateState::Completed if config.max_failure_ratio_bits != 0 => {
+            t!(cause_failures_tolerated, service = name, ratio, monitor = config.monitor)
+        }
+        UpdateState::Completed => t!(cause_monitor_over, service = name, monitor = config.monitor),
+        _ => return None,
+    };
+    Some(setting(cx, service, cause))
+}
+
+/// A rollout is still under way, and no task is in its way.
+pub(super) fn pace(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let (UpdateConfig { parallelism, delay, monitor, .. }, kind) = rollout(service)?;
+    if cx.tasks(service).any(|task| !is_outdated(task, service) && task.status.err.is_some()) {
+        return None;
+    }
+    let desired = Replicas::of(cx, service)?.desired;
+    let running = alive(cx, service).into_iter().filter(|task| task.status.state == TaskState::Running);
+    let count = running.filter(|task| !is_outdated(task, service)).count();
+    let cause = t!(cause_rollout_pace, service = service.name(), kind, count, desired, parallelism, delay, monitor);
+    Some(setting(cx, service, cause))
+}
+
+/// An update has completed, because Swarm saw no task fail.
+pub(super) fn completed(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let status = service.update_status.as_ref().filter(|status| status.state == UpdateState::Completed)?;
+    let time = status.completed_at.filter(|time| cx.focus.covers(*time))?;
+    let has_check = cx.running(service).first()?.1.health.is_some();
+    let cause = t!(cause_update_completed, service = service.name(), time, has_check);
+    failed_task(cx, service).is_none().then(|| setting(cx, service, cause))
+}
+
+/// The last change of the spec was of a kind that replaces tasks.
+pub(super) fn replaced_tasks(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let time = service.update_status.as_ref()?.started_at;
+    let applies = cx.focus.covers(time) && change::replaces_tasks(change::earlier(cx, service).next()?, service);
+    applies.then(|| setting(cx, service, t!(cause_update_replaces, service = service.name(), time)))
+}
+
+/// A job that has yet to finish.
+pub(super) fn concurrency(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let Mode::ReplicatedJob { total, max_concurrent } = service.spec.mode else { return None };
+    let running = alive(cx, service).len();
+    cx.tasks(service).find(|task| !task.status.state.is_terminal())?;
+    Some(setting(cx, service, t!(cause_job_concurrency, service = service.name(), total, max_concurrent, running)))
+}
+
+/// A service runs exactly the tasks that its spec asks for.
+pub(super) fn replica_count(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let Replicas { running, desired } = Replicas::of(cx, service)?;
+    let cause =
+        t!(cause_replica_count, service = service.name(), desired, is_global = service.spec.mode == Mode::Global);
+    (running == desired && alive(cx, service).len() == desired).then(|| setting(cx, service, cause))
+}
+
+/// A service's placement settings as flags, if it has any.
+fn placement_flags(service: &Service) -> Option<String> {
+    let placement = service.spec.task.api.placement.as_ref()?;
+    let mut flags = Vec::from_iter(placement.constraints.iter().map(|text| format!("--constraint {text}")));
+    let spreads = placement.preferences.iter().map(|preference| &preference.spread);
+    flags.extend(spreads.map(|spread| format!("--placement-pref spread={}", spread.spread_descriptor)));
+    if placement.max_replicas > 0 {
+        flags.push(format!("--replicas-max-per-node {}", placement.max_replicas));
+    }
+    (!flags.is_empty()).then(|| flags.join(" "))
+}
+
+pub(super) fn placement(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let hosts: BTreeSet<_> = alive(cx, service).into_iter().filter_map(|task| Some(&cx.host_of(task)?.name)).collect();
+    let cause = match placement_flags(service) {
+        Some(flags) => t!(cause_placed_by, service = service.name(), flags),
+        None => t!(cause_placed_freely, service = service.name()),
+    };
+    let nodes = (!hosts.is_empty()).then(|| t!(evidence_runs_on, service = service.name(), nodes = some_of(hosts)));
+    Some(setting(cx, service, cause).fact(nodes))
+}
+
+pub(super) fn published_port(cx: &Context<'_>, port: u16) -> Option<Finding> {
+    let (service, config) = ports::publisher(cx, port)?;
+    Some(setting(cx, service, t!(cause_port_published, service = service.name(), port, ingress = config.ingress)))
+}
