@@ -11,6 +11,7 @@ mod changes;
 mod clients;
 mod cluster;
 mod completeness;
+mod credentials;
 mod data;
 mod diagnoses;
 mod experiment;
@@ -87,8 +88,8 @@ pub struct Options {
 pub struct Drill {
     /// If a service does not converge, the first is the deployment, and the others leave that service out.
     pub experiments: Vec<Experiment>,
-    /// How many there were before the caller removed any.
-    experiment_count: usize,
+    /// The kind of each experiment, before the caller selects some.
+    planned: Vec<experiment::Kind>,
     /// `broken-update` for a stack of several services: it breaks each in turn. It can be played and exported, whereas
     /// the drill runs one experiment for each service.
     pub(crate) tour: Option<Experiment>,
@@ -175,10 +176,10 @@ impl Drill {
         let Baseline { experiment, failed, findings: baseline_findings, untested, .. } = baseline;
         let deployment = (rehearsals.is_empty() || !failed.is_empty()).then_some(experiment);
         let experiments: Vec<Experiment> = deployment.into_iter().chain(rehearsals).collect();
-        let experiment_count = experiments.len();
+        let planned = experiments.iter().map(|experiment| experiment.kind).collect();
         Ok(Self {
             experiments,
-            experiment_count,
+            planned,
             tour,
             stack,
             previous,
@@ -220,6 +221,18 @@ impl Drill {
             self.experiments.iter().chain(&self.tour).map(|it| (format!("{}.toml", it.name), it.scenario.clone())),
         );
         files
+    }
+
+    /// The services whose command or health check seems to have a credential, by the path of their stack in [`Self::files`].
+    pub(crate) fn credentials_in_commands(&self) -> BTreeMap<String, Vec<&str>> {
+        let mut found: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+        for stack in [&self.stack].into_iter().chain(&self.previous) {
+            let file = stack.deploy_command.split(' ').find(|word| stack.files.contains_key(*word)).unwrap_or_default();
+            for service in stack.services.iter().filter(|service| credentials::are_in_commands(service)) {
+                found.entry(file.to_owned()).or_default().push(&service.name);
+            }
+        }
+        found
     }
 
     /// The original paths of the configs among [`Self::files`] that have their real content, by their paths there.

@@ -35,5 +35,6 @@ slide_start = Presentation
 comparison_as_typed = (the session as you typed it)
 comparison_as_typed_about = Follows your own `policy`, `queue` and `rebalance` commands.
 comparison_no_such_task = { $task } does not exist in this run.
+comparison_scores = Scores ({ $parts }): { $values }
 comparison_tried_about = You have tried this line.
 comparison_tasks_title = Node of each task

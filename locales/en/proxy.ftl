@@ -19,6 +19,7 @@ proxy_external_backend = { $proxy }: the backend { $name } is not in the lab; it
 proxy_port_assumed = the ports of { $image } are unknown; it is assumed to listen on port { $port }, where a proxy sends requests
 proxy_rule_assumed = Traefik: the lab cannot evaluate the rule { $rule }; it is assumed to match
 proxy_provider_assumed = Traefik's { $provider } provider is not modelled; a placeholder page answers the requests that match no router of the swarm
+proxy_no_port_label = Traefik's router { $router } has no port label, and its choice among the image's ports is not modelled; a placeholder page answers
 proxy_endpoint_assumed = Traefik is assumed to reach a manager's Docker API at { $endpoint }
 proxy_api_version_assumed = traefik:{ $tag } uses Docker API 1.24, which Docker 29 rejects by default; the daemons are assumed to set "min-api-version" (Traefik 2.11.31 and 3.6.1 do not need it)
 proxy_load_not_forwarded = { $image } answered the requests of a load itself (status { $status }), so they test no backend; check the port, the path and `host=`

@@ -25,7 +25,7 @@ answer_warning = Warning: { $warning }
 caution_force_new_cluster = this cannot be undone. { $node } becomes the only manager, and every change that its Raft log lacks is lost. Back up /var/lib/docker/swarm first.
 caution_manager_leaves = this deletes the Raft log of { $node }, and removes its tasks with their anonymous volumes.
 caution_worker_leaves = this removes the tasks on { $node } with their anonymous volumes. The host joins again as a new node, without labels.
-caution_daemon_restarts = this removes the containers of the tasks on { $node } with their anonymous volumes.
+caution_daemon_restarts = this removes the containers of the tasks on { $node }, and may delete their anonymous volumes.
 caution_prune = this removes { $services }, with any data in anonymous volumes.
 caution_added_volume = this discards the volume that the update added at { $path }.
 caution_new_volume = this replaces the tasks of { $service }, and the new ones start without the data in { $path }. Copy it first.
@@ -64,6 +64,11 @@ cause_port_published = Port { $port } answers because { $service } publishes it 
     [true] through the routing mesh, which opens it on every node
    *[false] in host mode, on each node that has a task
 }.
+why_no_failed_request = no request has failed on this copy so far; to send one and trace it, run `open URL; why request`
+cause_reserves_most = { $service } reserves the most: { $count } of its tasks are placed, each with { $flag }.
+cause_node_changed = The last node to be changed was { $node }, at { $time }, by `{ $command }`.
+cause_spec_changed = The spec of { $service } last changed at { $time }{ $settings }.
+cause_spec_as_created = { $service } still has the spec with which it was created.
 cause_name_resolves = { $client } resolves { $name } because it shares the network { $network } with { $service }. { $is_vip ->
     [true] The answer is one virtual IP (--endpoint-mode vip).
    *[false] The answer has the address of each running task (a `tasks.` name, or --endpoint-mode dnsrr).

@@ -35,5 +35,6 @@ slide_start = Презентация
 comparison_as_typed = (сеанс в том виде, как он введён)
 comparison_as_typed_about = Следует вашим командам `policy`, `queue` и `rebalance`.
 comparison_no_such_task = В этом прогоне нет задачи { $task }.
+comparison_scores = Оценки ({ $parts }): { $values }
 comparison_tried_about = Вы уже пробовали эту строку.
 comparison_tasks_title = Узел каждой задачи

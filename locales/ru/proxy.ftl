@@ -19,6 +19,7 @@ proxy_external_backend = { $proxy }: бэкенда { $name } нет в лабо
 proxy_port_assumed = порты { $image } неизвестны; считается, что он слушает порт { $port }, на который прокси отправляет запросы
 proxy_rule_assumed = Traefik: лаборатория не может вычислить правило { $rule }; считается, что оно совпадает
 proxy_provider_assumed = провайдер { $provider } в Traefik не моделируется; на запросы, не совпавшие ни с одним маршрутизатором кластера, отвечает страница-заглушка
+proxy_no_port_label = у маршрутизатора Traefik { $router } нет метки с портом, а выбор среди портов образа не моделируется; отвечает страница-заглушка
 proxy_endpoint_assumed = считается, что по адресу { $endpoint } Traefik доступен Docker API менеджера
 proxy_api_version_assumed = traefik:{ $tag } использует Docker API 1.24, который Docker 29 по умолчанию отклоняет; считается, что у демонов задан "min-api-version" (Traefik 2.11.31 и 3.6.1 это не нужно)
 proxy_load_not_forwarded = { $image } сам ответил на запросы нагрузки (статус { $status }), поэтому они не проверяют бэкенды; проверьте порт, путь и `host=`

@@ -19,7 +19,7 @@ scheduler_metrics_title = Метрики запуска
 scheduler_metric_details = Значение получено для одного seed, от начала запуска до показанного момента. Метрики описаны в `swarmlab docs comparisons`, а `swarmlab compare` проверяет, не случайна ли разница.
 scheduler_picker_title = Политика прогона { $side } (Tab: выбрать для { $other })
 scheduler_picker_score = Своя оценка на CEL: `policy ИМЯ = ОЦЕНКА`, выбирается наибольшая. Поля перечислены в `help policy`. Через `;` можно добавить `rebalance`.
-scheduler_picker_keys = Стрелки: выбор  ввод: правка  Enter: запуск  Esc: отмена
+scheduler_picker_keys = Стрелки: выбор  Ctrl-U: стереть  Enter: запуск  Esc: отмена
 scheduler_rerun_started = Команды и сбои действуют на оба прогона. { $key }: 30 seed, Esc: закрыть.
 scheduler_column_cpu_reserved_short = CPU рез.
 scheduler_column_cpu_used_short = CPU исп.

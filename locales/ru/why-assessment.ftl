@@ -22,7 +22,7 @@ answer_warning = Внимание: { $warning }
 caution_force_new_cluster = это необратимо. { $node } станет единственным менеджером, а изменения, которых нет в его журнале Raft, пропадут. Сначала сохраните копию /var/lib/docker/swarm.
 caution_manager_leaves = журнал Raft на { $node } будет удалён, как и задачи узла с их анонимными томами.
 caution_worker_leaves = задачи на { $node } будут удалены вместе с анонимными томами. Хост вернётся как новый узел, без меток.
-caution_daemon_restarts = контейнеры задач на { $node } будут удалены вместе с анонимными томами.
+caution_daemon_restarts = это удалит контейнеры задач на { $node } и, возможно, их анонимные тома.
 caution_prune = будут удалены { $services } вместе с данными в анонимных томах.
 caution_added_volume = том { $path }, который появился при обновлении, будет потерян.
 caution_new_volume = задачи { $service } будут заменены, и новые начнут без данных в { $path }. Сначала скопируйте их.
@@ -70,6 +70,11 @@ cause_port_published = Порт { $port } отвечает, потому что 
     [true] через routing mesh, то есть на каждом узле
    *[false] в режиме host, на каждом узле с задачей
 }.
+why_no_failed_request = на этой копии пока не было неудачных запросов; чтобы отправить запрос и проследить его путь, выполните `open URL; why request`
+cause_reserves_most = Больше всего резервирует { $service }: размещённых задач { $count }, у каждой { $flag }.
+cause_node_changed = Последним менялся узел { $node }: в { $time }, командой `{ $command }`.
+cause_spec_changed = Спецификация { $service } последний раз менялась в { $time }{ $settings }.
+cause_spec_as_created = Спецификация { $service } не менялась с момента создания.
 cause_name_resolves = { $client } разрешает имя { $name }, потому что у него общая с { $service } сеть { $network }. { $is_vip ->
     [true] В ответе один виртуальный IP (--endpoint-mode vip).
    *[false] В ответе адрес каждой работающей задачи (имя с `tasks.` или --endpoint-mode dnsrr).

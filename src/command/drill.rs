@@ -177,6 +177,7 @@ fn run<'a>(drill: &'a Drill, seeds: &[u64], args: &DrillArgs, workers: &Workers)
     let mut report = Report::new(drill);
     (report.max_outage, report.max_failed_requests) = (args.max_outage, args.max_failed_requests);
     (report.strict, report.fail_on) = (args.strict, args.fail_on.clone());
+    report.width = Some(super::help_width());
     report.is_patch_requested = args.patch.is_some();
     run_each(workers, "experiments", &drill.runs(seeds), &mut |experiment, seed, measurement| {
         report.add(experiment, &measurement, &play_command(args, experiment, seed));
@@ -213,10 +214,13 @@ fn has_credential(config: &str) -> bool {
     authorities.any(|it| it.contains('@')) || CREDENTIAL_WORDS.iter().any(|word| config.to_lowercase().contains(word))
 }
 
-/// The original names of the confidential configs among a drill's files, by their paths there.
+/// What is confidential among a drill's files, by their paths there: the original name of a config, or some commands.
 pub(super) fn confidential_configs(drill: &Drill) -> BTreeMap<String, String> {
     let files = drill.files();
     let mut names = BTreeMap::new();
+    for (file, services) in drill.credentials_in_commands() {
+        names.insert(file, format!("a credential in the command or health check of {}", services.join(", ")));
+    }
     for (copy, original) in drill.copied_configs() {
         let content = files.get(&copy).map_or("", String::as_str);
         if has_credential(content)

@@ -167,7 +167,8 @@ impl Baseline {
         let checks = routes::check_deployment(&mut session, &stack.services, &checked);
         baseline.choose_traffic(cluster, &checks);
         baseline.add_failures(stack, cluster, &checks);
-        baseline.untested = untested::of_deployment(&baseline.profiles, &checks, &guessed);
+        let is_proxy_down = stack.services.iter().any(|it| it.is_traefik() && baseline.failed.contains_key(&it.name));
+        baseline.untested = untested::of_deployment(&baseline.profiles, &checks, &guessed, is_proxy_down);
         for profile in &baseline.profiles {
             let unfollowed = proxies::unfollowed(profile, session.world(), &baseline.untested);
             baseline.untested.extend(unfollowed);

@@ -46,8 +46,8 @@ fn mask_quotations(text: &mut Text, words: &[String]) {
 pub(super) fn of(stack: &Stack, service: &Service, world: &World) -> Option<String> {
     let all = world.hosts().iter().flat_map(|host| host.engine.containers.values());
     let mut containers = all.filter(|it| it.task().is_some_and(|task| *task.service_name == service.spec.name));
-    if let Some(refused) = containers.clone().find(|container| container.runtime.refusal.is_some()) {
-        // The line is the catalogue's own, so it has no password to mask.
+    if let Some(refused) = containers.clone().find(|it| it.runtime.refusal.is_some() || has_removed_option(it)) {
+        // The line is the simulator's own, so it has no password to mask.
         if let Some(error) = last_error(refused) {
             return Some(format!("its log says: {}", error.trim()));
         }
@@ -58,6 +58,13 @@ pub(super) fn of(stack: &Stack, service: &Service, world: &World) -> Option<Stri
     })?;
     let output = mask(&output.split_whitespace().collect::<Vec<_>>().join(" "), &arguments(&stack.services, service));
     Some(format!("{source}: {}", abridged(&output, MAX_QUOTED_CHARS)))
+}
+
+fn has_removed_option(container: &Container) -> bool {
+    container
+        .said
+        .last()
+        .is_some_and(|(_, line)| line.trim().ends_with("deprecated install configuration option found"))
 }
 
 fn probe_output(container: &Container) -> Option<String> {

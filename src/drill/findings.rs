@@ -44,6 +44,8 @@ pub(super) struct Finding {
     pub declaration: Option<String>,
     /// Replaces [`Rule::is_error`] where the evidence is stronger or weaker than usual.
     pub always_fails: Option<bool>,
+    /// The labels of the volumes and folders that its message names.
+    pub volumes: Vec<String>,
 }
 
 pub(super) fn seconds(duration: Duration) -> String {
@@ -56,7 +58,15 @@ pub(super) fn seconds(duration: Duration) -> String {
 
 impl Finding {
     pub fn new(id: &'static str, service: &Service, message: String) -> Self {
-        Self { id, service: service.name.clone(), message, hint: None, declaration: None, always_fails: None }
+        Self {
+            id,
+            service: service.name.clone(),
+            message,
+            hint: None,
+            declaration: None,
+            always_fails: None,
+            volumes: Vec::new(),
+        }
     }
 
     pub fn with_hint(self, key: &'static str, fix: String) -> Self {
@@ -75,6 +85,24 @@ impl Finding {
     /// Whether it always fails the drill.
     pub fn is_error(&self) -> bool {
         self.always_fails.unwrap_or(self.rule().is_error)
+    }
+
+    /// Also names those of these volumes that it lacks.
+    pub fn add_volumes(&mut self, volumes: &[String]) {
+        for volume in volumes {
+            if !self.volumes.contains(volume) {
+                self.message += if self.volumes.len() > 1 { ", " } else { "; this also affects " };
+                self.message += volume;
+                self.volumes.push(volume.clone());
+            }
+        }
+    }
+
+    /// Whether `other` is only its consequence. One volume never explains another.
+    pub fn explains(&self, other: &Self) -> bool {
+        self.service == other.service
+            && Some(self.id) == other.root_cause()
+            && other.volumes.iter().all(|volume| self.volumes.contains(volume))
     }
 
     /// The finding that would explain this one, if the same service has it too.
@@ -200,6 +228,7 @@ fn deploy_failed(drill: &Drill, error: &str) -> Finding {
         hint: Some(("", fix)),
         declaration: None,
         always_fails: None,
+        volumes: Vec::new(),
     }
 }
 
@@ -282,8 +311,10 @@ fn broken_update(service: &Service, result: &ServiceResult) -> Option<Finding> {
             let message = format!("does not recover in a rollback (state {state}); {left}");
             Some(Finding::new("rollback-stuck", service, message))
         }
-        // Pausing the update has protected it, or nobody waits for it.
-        _ if after >= before || (service.is_global() && after * 2 > before) || service.role.auxiliary => None,
+        // Pausing the update has protected it.
+        _ if after >= before || (service.is_global() && after * 2 > before) => None,
+        // Nobody waits for it, so fewer tasks will do.
+        _ if service.role.auxiliary && !result.down => None,
         _ => Some(Finding::new("no-rollback", service, format!("does not roll back from a broken image; {left}"))),
     }
 }
@@ -337,7 +368,7 @@ fn node_failure(drill: &Drill, experiment: &Experiment, service: &Service, resul
             found("no-capacity", format!("{running}: {why}"))
         }
         None if policy.condition == "on-failure" && experiment.kind.is_restart() => {
-            let why = "most servers exit with status 0 when they are stopped, which on-failure does not restart";
+            let why = "most servers exit with status 0 when they are stopped, which on-failure does not restart (on Docker, a race may spare them)";
             found("not-restarted", format!("{running}: {why}"))
         }
         None if gives_up => found("not-restarted", format!("{running}, and Swarm starts no more")),

@@ -112,6 +112,15 @@ pub(super) struct Fix {
     pub manual: Option<String>,
     /// A node label that the edits rely on.
     pub label: Option<NodeLabel>,
+    pub pin: Option<Pin>,
+}
+
+/// Keeps services on the node of one of them.
+#[derive(Clone, Debug)]
+pub(super) struct Pin {
+    /// The service that has the data, and stays where it is.
+    pub anchor: String,
+    pub moved: Vec<String>,
 }
 
 /// A label that the user puts on the node that holds some data.
@@ -120,11 +129,20 @@ pub(super) struct NodeLabel {
     pub name: String,
     /// The simulated node that has it during verification.
     pub host: String,
+    /// The service whose node gets it, and the command that prints that node.
+    pub service: String,
+    pub lookup: String,
 }
 
 impl NodeLabel {
     fn constraint(&self) -> String {
         format!("node.labels.{} == true", self.name)
+    }
+
+    /// A comment and two commands.
+    pub fn steps(&self) -> [String; 3] {
+        let comment = format!("# NODE is the node of {}, which the first command prints.", self.service);
+        [comment, self.lookup.clone(), self.command()]
     }
 
     /// What the user runs before deploying.
@@ -142,15 +160,39 @@ impl Fix {
         let manual = edits.iter().find(has_variable).map(|edit| format!("{} comes from a variable", edit.key()));
         let reversed = edits.iter().find(|edit| edit.reverses_setting(source));
         let manual = manual.or_else(|| Some(format!("it reverses your setting of {}", reversed?.key())));
-        Self { summary, condition: None, version: required_version(source, &edits), edits, manual, label: None }
+        Self {
+            summary,
+            condition: None,
+            version: required_version(source, &edits),
+            edits,
+            manual,
+            label: None,
+            pin: None,
+        }
     }
 
     /// The fix in words.
     pub fn text(&self) -> String {
         let version = self.version.map(|minor| format!("; this needs file version 3.{minor}"));
-        let label = self.label.as_ref().map(|it| format!("; first label the node that has the data: {}", it.command()));
+        let label = self
+            .label
+            .as_ref()
+            .map(|it| format!("; first label the node of {}, which has the data: {}", it.service, it.command()));
         let condition = self.condition.map(|clause| format!(", {clause}"));
         [Some(self.summary.clone()), condition, version, label].into_iter().flatten().collect()
+    }
+
+    /// The same without the steps of a pin, which the patch and the full report have.
+    pub fn brief_text(&self) -> String {
+        let (Some(Pin { anchor, moved }), Some(_)) = (&self.pin, &self.label) else { return self.text() };
+        let mut text = format!("pin {anchor} to its node with a label");
+        if !moved.is_empty() {
+            text += &format!(", and move {} there", moved.join(" and "));
+        }
+        if self.edits.iter().any(|edit| is_for_updates(&edit.key())) {
+            text += ", and update it stop-first";
+        }
+        text
     }
 
     fn settings(&self) -> Value {
@@ -162,11 +204,6 @@ impl Fix {
     /// The settings to merge into the stack file.
     pub fn to_yaml(&self) -> String {
         yaml::block(&self.settings(), 0, yaml::DEFAULT_INDENT).iter().map(|line| format!("{line}\n")).collect()
-    }
-
-    /// The settings of one service, on one line.
-    pub fn to_yaml_line(&self, service: &str) -> String {
-        yaml::members(&self.settings()["services"][service], false)
     }
 }
 

@@ -11,6 +11,7 @@ use crate::observe::{self, Root, Task, View, WorldView};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::health::HealthStatus;
 use crate::swarm::object::{ContainerId, TaskState, UpdateState};
+use crate::swarm::world::databases::Loss;
 use crate::swarm::world::{DaemonState, Host, World};
 use std::collections::BTreeMap;
 
@@ -74,6 +75,7 @@ pub(super) struct ServiceResult {
     pub hosts: Vec<String>,
     /// Tasks that were ready before the disruption and still are.
     pub survivors: usize,
+    pub data_loss: Option<Loss>,
 }
 
 impl ServiceResult {
@@ -484,7 +486,9 @@ impl<'a> Meter<'a> {
         let (total, failures) = requests(world, service);
         let Experience { outage, is_down: down, harms } = self.experience(index, blame, world);
         let calls_others = service.forwards || !service.needs.is_empty();
+        let mut losses = world.env.databases.losses_since(Time::ZERO + self.experiment.start);
         ServiceResult {
+            data_loss: losses.find(|it| *it.latest.task.service_name == service.spec.name).map(|it| it.loss()),
             converged: match kind {
                 Kind::Deploy => one_shot || recovery.is_some_and(|took| took <= elapsed / 2),
                 Kind::Change => true,

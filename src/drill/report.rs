@@ -5,6 +5,7 @@ pub(super) mod bundle;
 mod caveats;
 mod documents;
 mod github;
+mod grid;
 pub(super) mod outline;
 mod patch;
 mod results;
@@ -19,6 +20,7 @@ use super::fix::Fix;
 use super::fix::advice::{self, Advice};
 use super::fix::verify::result_of;
 use super::measure::ServiceResult;
+use super::untested::{Reason, Untested};
 use super::{Drill, Experiment, Measurement, redact};
 use crate::engine::Duration;
 use std::cmp::Reverse;
@@ -122,6 +124,8 @@ pub struct Report<'a> {
     pub(crate) fail_on: Vec<Impact>,
     /// The caller writes the patch, so the report does not suggest that.
     pub(crate) is_patch_requested: bool,
+    /// The columns of the terminal. Without them, only the brief report wraps its findings.
+    pub(crate) width: Option<usize>,
     drill: &'a Drill,
     results: results::Results,
     runs: usize,
@@ -158,6 +162,7 @@ impl<'a> Report<'a> {
             strict: false,
             fail_on: Vec::new(),
             is_patch_requested: false,
+            width: None,
             drill,
             results: results::Results::default(),
             runs: 0,
@@ -193,7 +198,8 @@ impl<'a> Report<'a> {
         self.seeds.extend((kind != Kind::Deploy).then_some(seed));
         self.experiments.insert(name.clone(), kind);
         let outage = |result: &ServiceResult| if result.down { Duration::MAX } else { result.outage };
-        for finding in findings::of_run(self.drill, experiment, measurement, self.limits()) {
+        let found = findings::of_run(self.drill, experiment, measurement, self.limits());
+        for finding in found.iter().cloned() {
             let result = result_of(experiment, measurement, &finding.service);
             let evidence = Evidence {
                 experiment: name.clone(),
@@ -214,7 +220,12 @@ impl<'a> Report<'a> {
             return;
         }
         let unpersisted = self.entries.iter().map(|entry| &entry.finding).filter(|it| it.id == "data-not-persisted");
-        self.results.add_run(experiment, measurement, &Vec::from_iter(unpersisted.map(|it| it.service.as_str())));
+        self.results.add_run(
+            experiment,
+            measurement,
+            &found,
+            &Vec::from_iter(unpersisted.map(|it| it.service.as_str())),
+        );
         for (service, result) in experiment.results(measurement) {
             if let Some(change) =
                 self.changes.get_mut(&service.name).filter(|it| *it != "created" && *it != "restarted")
@@ -259,9 +270,12 @@ impl<'a> Report<'a> {
         };
         // A single failure makes a clearer example than a quorum loss.
         let is_worse = !kind.stops_managers() && severity(&new) > severity(old);
+        let known = entry.finding.volumes.clone();
+        entry.finding.add_volumes(&finding.volumes);
         if is_worse {
             *old = Evidence { first: old.first.clone(), kinds: std::mem::take(&mut old.kinds), ..new };
             entry.finding = finding;
+            entry.finding.add_volumes(&known);
         }
         if is_worse || is_new_kind {
             entry.advise(self.drill);
@@ -278,8 +292,8 @@ impl<'a> Report<'a> {
 
     /// Whether a finding is neither ignored nor explained by one of `all` that is reported.
     fn is_reported<'f>(&self, finding: &Finding, mut all: impl Iterator<Item = &'f Finding>) -> bool {
-        let explains = |cause: &Finding| cause.service == finding.service && Some(cause.id) == finding.root_cause();
-        self.ignore_of(finding).is_none() && !all.any(|cause| explains(cause) && self.ignore_of(cause).is_none())
+        self.ignore_of(finding).is_none()
+            && !all.any(|cause| cause.explains(finding) && self.ignore_of(cause).is_none())
     }
 
     /// The reported findings, by service and id.
@@ -310,7 +324,7 @@ impl<'a> Report<'a> {
 
     /// Ignores that matched nothing. A drill of one change or of some experiments cannot tell.
     fn unused_ignores(&self) -> Vec<&Ignore> {
-        let is_complete = self.drill.previous.is_none() && self.experiments.len() == self.drill.experiment_count;
+        let is_complete = self.drill.previous.is_none() && self.experiments.len() == self.drill.planned.len();
         let could_match = |ignore: &Ignore| match ignore.id {
             _ if ignore.service.as_ref().is_some_and(|name| self.drill.failed.contains_key(name)) => false,
             "max-outage" => self.max_outage.is_some(),
@@ -329,14 +343,19 @@ impl<'a> Report<'a> {
 
     /// Whether the stack converged and stayed within the limits.
     pub fn passed(&self) -> bool {
-        !self.findings().iter().any(|entry| self.fails(entry))
+        !self.findings().iter().any(|entry| self.fails(entry)) && self.refused_placeholder().is_none()
+    }
+
+    /// A route on which a placeholder has answered for a service of the stack, if that fails the drill.
+    fn refused_placeholder(&self) -> Option<&Untested> {
+        self.drill.untested.iter().find(|it| self.strict && it.reason == Reason::DockerProvider)
     }
 
     fn scope(&self) -> String {
         let Drill { stack, cluster, experiments, .. } = self.drill;
         let managers = cluster.managers().len();
         format!(
-            "Stack {}: {} on {} and {}. Worst results of {} of {}.",
+            "Stack {}: {} on {} and {}; {} of {}.",
             stack.name,
             counted(stack.services.len(), "service"),
             counted(managers, "manager"),
@@ -350,6 +369,7 @@ impl<'a> Report<'a> {
         let (findings, ignored) = (self.findings(), self.ignored().len());
         let errors = findings.iter().filter(|entry| entry.finding.is_error()).count();
         let counts = match (errors, findings.len() - errors) {
+            (0, 0) if !self.passed() => "an untested route, which --strict does not allow".to_owned(),
             (0, 0) => "no findings".to_owned(),
             (errors, 0) => counted(errors, "error"),
             (0, warnings) if self.strict => format!("{}, which --strict does not allow", counted(warnings, "warning")),
@@ -378,7 +398,8 @@ impl<'a> Report<'a> {
         let mut tables = Vec::new();
         let time = |duration, endless: &str| if duration == Duration::MAX { endless.into() } else { seconds(duration) };
         for service in &self.drill.stack.services {
-            let mut cells = vec![["EXPERIMENT", "OUTAGE", "FAILED REQUESTS", "RECOVERY"].map(String::from).to_vec()];
+            let mut cells =
+                vec![["EXPERIMENT", "OUTAGE", "FAILED REQUESTS", "RECOVERY", "NOTES"].map(String::from).to_vec()];
             for row in self.rows.iter().filter(|row| row.service == service.name) {
                 let (failed, total) = row.requests;
                 let requests = if total == 0 { "-".into() } else { format!("{failed} of {total}") };
@@ -387,6 +408,7 @@ impl<'a> Report<'a> {
                     time(row.outage, "stays down"),
                     requests,
                     time(row.recovery, "never"),
+                    self.results.remarks(&row.service, row.kind),
                 ]);
             }
             if cells.len() > 1 {
@@ -431,6 +453,7 @@ fn stray_dollars(drill: &Drill) -> Vec<Entry> {
                 hint: None,
                 declaration: None,
                 always_fails: None,
+                volumes: Vec::new(),
             },
             advice: Advice::without_fix(&first.key, fix),
             file: first.file.clone(),

@@ -3,7 +3,7 @@
 use super::clients::{Clients, flatten};
 use super::extension::Facts;
 use crate::swarm::daemon::engine::filesystem::is_within;
-use crate::swarm::daemon::image::facts::command::Runs;
+use crate::swarm::daemon::image::facts::command::{self, Runs};
 use crate::swarm::daemon::image::facts::data::Settings;
 use crate::swarm::daemon::image::facts::has_word;
 use crate::swarm::daemon::image::{Contents, repository};
@@ -35,15 +35,14 @@ pub(super) struct Role {
 /// How a service in a stack file uses its image.
 pub(super) fn settings(name: &str, service: &Map<String, Value>, clients: &Clients) -> Settings {
     let list = |key: &str| service.get(key).and_then(Value::as_array).into_iter().flatten();
-    let command = ["entrypoint", "command"].map(|key| service.get(key).map(flatten).unwrap_or_default()).join(" ");
-    let words = command.split([' ', '\t', ';', '\n', '\'', '"', '(']).filter(|word| !word.is_empty());
+    let arguments = Vec::from_iter(list("entrypoint").chain(list("command")).map(flatten));
     let env = service.get("environment").and_then(Value::as_object).into_iter().flatten();
     let published = list("ports").filter_map(|port| u16::try_from(port["target"].as_u64()?).ok());
     let writable = list("volumes").filter(|mount| mount["read_only"] != true);
     Settings {
         name: name.to_owned(),
         hostname: service.get("hostname").map(flatten).unwrap_or_default(),
-        words: words.map(String::from).collect(),
+        words: command::words(arguments.iter().map(String::as_str)),
         env: env.map(|(name, value)| format!("{name}={}", flatten(value))).collect(),
         ports: published.chain(clients.named.iter().chain(&clients.routed).copied()).collect(),
         writable: writable.map(|mount| flatten(&mount["target"])).collect(),
@@ -81,8 +80,9 @@ impl Role {
                 let is_data_folder = |target: &String| contents.volumes.iter().any(|folder| is_within(target, folder));
                 let is_used_as_server = has_clients || settings.writable.iter().any(is_data_folder);
                 let lacks_password = contents.startup_error(&[], &settings.env).is_some();
-                !is_used_as_server
-                    && (lacks_password || has_word(name, SETUP) || has_word(name, "backup cron dump restore"))
+                // A backup script mounts the data folder in order to copy it.
+                let is_backup = !has_clients && has_word(name, "backup cron dump restore");
+                is_backup || (!is_used_as_server && (lacks_password || has_word(name, SETUP)))
             }
         };
         let exclusive = is_store && !runs_client && !settings.runs_other_server() && !has_no_data;

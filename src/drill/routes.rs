@@ -247,7 +247,8 @@ impl Case<'_> {
 
     fn relies_on_provider(&self, name: &str) -> bool {
         let proxy = running_container(self.world, self.service).and_then(Container::proxy);
-        self.backends.is_empty() && proxy.is_some_and(|proxy| proxy.has_other_provider(name))
+        let Some(proxy) = proxy.filter(|proxy| proxy.has_other_provider(name)) else { return false };
+        self.backends.is_empty() || self.backends.iter().any(|backend| proxy.lacks_port_of(&backend.spec.name))
     }
 
     /// Whether it is scaled to zero beside others that have clients, as a standby is.

@@ -18,6 +18,7 @@ pub(super) enum Reason {
     Unpublished,
     Removed,
     NoProxy,
+    ProxyDown,
     NoReplicas,
     UnknownPorts,
     UnknownFolder,
@@ -27,7 +28,7 @@ impl Reason {
     /// Precedes the names of the services in the verdict.
     pub fn subject(self) -> &'static str {
         match self {
-            Self::NoProxy => "the routing to",
+            Self::NoProxy | Self::ProxyDown => "the routing to",
             Self::NoReplicas | Self::UnknownPorts => "ports of",
             Self::UnknownFolder => "the data folder of",
             _ => "routes of",
@@ -49,11 +50,13 @@ impl Reason {
             Self::Rule | Self::Tls | Self::Spelling | Self::Unpublished => {
                 "Deploy the stack in a lab, and try the route with `curl`."
             }
-            Self::DockerProvider => "It finds only tasks on its own node; use the Swarm provider and `deploy.labels`.",
+            Self::DockerProvider => {
+                "Add the label `loadbalancer.server.port`, or use the Swarm provider and `deploy.labels`, which also find tasks on other nodes."
+            }
             Self::UnknownValue => "Export the variable, or write its value into the file.",
             Self::NoProxy => "If the proxy is in another stack, give the drill that file too.",
             Self::UnknownPorts => "Declare `x-swarmlab: { listen: [PORT] }` in the service.",
-            Self::Removed | Self::NoReplicas | Self::UnknownFolder => return None,
+            Self::Removed | Self::ProxyDown | Self::NoReplicas | Self::UnknownFolder => return None,
         })
     }
 
@@ -73,6 +76,7 @@ impl Reason {
             Self::Unpublished => "the proxy publishes no port",
             Self::Removed => "the change removes the port or the route",
             Self::NoProxy => "no route of a published port leads to the service, despite its proxy labels",
+            Self::ProxyDown => "its proxy does not start",
             Self::NoReplicas => "the service has no replicas",
             Self::UnknownPorts => "the drill cannot know where the server listens",
             Self::UnknownFolder => "the data folder is unknown (declare `x-swarmlab: { data: [PATH] }` in the service)",
@@ -106,6 +110,7 @@ pub(super) fn of_deployment(
     profiles: &[Profile],
     checks: &[RouteCheck],
     guessed: &BTreeSet<String>,
+    is_proxy_down: bool,
 ) -> BTreeSet<Untested> {
     let mut untested = BTreeSet::new();
     for check in checks {
@@ -125,7 +130,8 @@ pub(super) fn of_deployment(
             untested.insert(Untested { reason: Reason::UnknownFolder, service: service.name.clone(), route: None });
         }
         if !is_backend && !service.is_traefik() && service.clients.has_proxy_labels {
-            untested.insert(Untested { reason: Reason::NoProxy, service: service.name.clone(), route: None });
+            let reason = if is_proxy_down { Reason::ProxyDown } else { Reason::NoProxy };
+            untested.insert(Untested { reason, service: service.name.clone(), route: None });
         }
     }
     untested

@@ -128,6 +128,10 @@ pub(crate) struct Rules {
     pub heal_takes_all: bool,
     /// A lesson recognises the queries that its check takes from a list, so that one need not wait for another.
     pub lists_name_queries: bool,
+    /// Images have the facts that `[[model_1_9]]` in `daemon/catalogue.toml` takes away.
+    pub images_match_dockerfiles: bool,
+    /// Traefik's Docker provider reads the labels of each container, and drops what they define differently.
+    pub traefik_reads_each_container: bool,
 }
 
 impl Default for Rules {
@@ -196,10 +200,18 @@ impl Rules {
         links_follow_tcp: true,
         heal_takes_all: true,
         lists_name_queries: true,
+        images_match_dockerfiles: true,
+        traefik_reads_each_container: true,
     };
 
-    const MODEL_1_9: Self =
-        Self { links_follow_tcp: false, heal_takes_all: false, lists_name_queries: false, ..Self::CURRENT };
+    const MODEL_1_9: Self = Self {
+        links_follow_tcp: false,
+        heal_takes_all: false,
+        lists_name_queries: false,
+        images_match_dockerfiles: false,
+        traefik_reads_each_container: false,
+        ..Self::CURRENT
+    };
 
     const MODEL_1_8: Self = Self {
         images_inherit: false,

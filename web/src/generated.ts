@@ -210,14 +210,26 @@ cursor: [number, number] | null, };
 
 export type Goal = { text: Array<Span>, met: boolean, };
 
+export type Grid = { columns: Array<string>,
 /**
- * The results with a column for each kind of disruption, and a row for each service.
+ * The service that suffers most comes first.
  */
-export type Grid = { columns: Array<string>, rows: Array<[string, Array<GridCell>]>, };
+rows: Array<[string, Array<GridCell>]>,
+/**
+ * Sentences that explain its terms, and the red cells that have no finding.
+ */
+notes: Array<string>, };
 
-export type GridCell = { tone: GridTone, lines: Array<string>, };
+export type GridCell = { tone: GridTone,
+/**
+ * The most harmful first.
+ */
+lines: Array<string>, };
 
-export type GridTone = "good" | "warn" | "bad" | "muted";
+/**
+ * The least harmful first.
+ */
+export type GridTone = "muted" | "good" | "brief" | "warn" | "bad";
 
 /**
  * The hosts of one swarm, or of none, on one side of a partition.
@@ -366,7 +378,11 @@ fixed: string | null,
 /**
  * The commands to run before deploying that file.
  */
-prerequisites: Array<string>, };
+prerequisites: Array<string>,
+/**
+ * Which services that deployment moves and restarts.
+ */
+effects: Array<string>, };
 
 /**
  * The text, whether it belongs to a table, the prompt that it starts with if it is a command, its cell under ERROR if

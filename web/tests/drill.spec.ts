@@ -45,8 +45,7 @@ test("a pasted stack gets the native findings, and a finding opens its run", asy
   expect(essentials(readFileSync(report, "utf8"))).toEqual(expected);
   expect(expected.findings).not.toEqual([]);
   await expect(page.locator(".finding")).toHaveCount(expected.findings.length);
-  const results = page.locator(".drill-results tr").filter({ hasText: "bad release" });
-  await expect(results.locator("td")).toHaveAttribute("data-tone", "bad");
+  await expect(page.locator(".drill-results td").last()).toHaveAttribute("data-tone", "bad");
   expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain("nginx");
 
   await page.getByRole("button", { name: "Watch it happen" }).first().click();

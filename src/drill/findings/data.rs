@@ -1,6 +1,6 @@
 //! Findings about data: left behind, split between nodes, opened twice, or never stored.
 
-use super::{Finding, event, migration};
+use super::{Finding, Impact, event, migration};
 use crate::drill::Drill;
 use crate::drill::cause::UNUSED_MOUNT;
 use crate::drill::data::{DataMount, is_anonymous, is_config};
@@ -12,6 +12,7 @@ use crate::swarm::daemon::image::Contents;
 use crate::swarm::daemon::image::facts::data::{DataFolder, SqliteFile, Store};
 use crate::swarm::daemon::image::facts::{Source, has_word};
 use crate::swarm::daemon::tree::normalize_path;
+use crate::swarm::world::databases::Loss;
 use std::collections::{BTreeMap, BTreeSet};
 
 const CLUSTERED: &str =
@@ -57,18 +58,15 @@ pub(super) fn of_service(drill: &Drill, service: &Service) -> impl Iterator<Item
 
 /// One finding for each service and rule, which also names the data of the others. Each comes with the name of its data.
 fn merged(findings: Vec<(&str, Finding)>) -> Vec<Finding> {
-    let mut groups: Vec<(Finding, Vec<&str>)> = Vec::new();
+    let mut groups: Vec<Finding> = Vec::new();
     for (name, finding) in findings {
-        match groups.iter_mut().find(|(first, _)| first.id == finding.id && first.service == finding.service) {
-            Some((_, names)) if names.contains(&name) => {}
-            Some((_, names)) => names.push(name),
-            None => groups.push((finding, vec![name])),
+        let volumes = vec![name.to_owned()];
+        match groups.iter_mut().find(|first| first.id == finding.id && first.service == finding.service) {
+            Some(first) => first.add_volumes(&volumes),
+            None => groups.push(Finding { volumes, ..finding }),
         }
     }
-    for (finding, names) in groups.iter_mut().filter(|(_, names)| names.len() > 1) {
-        finding.message += &format!("; this also affects {}", names[1..].join(", "));
-    }
-    groups.into_iter().map(|(finding, _)| finding).collect()
+    groups
 }
 
 /// A server has its volume, but a setting makes it start empty.
@@ -250,7 +248,15 @@ pub(super) fn of_run(drill: &Drill, experiment: &Experiment, measurement: &Measu
     findings.extend(whole.filter_map(|holder| Some((holder.mount.label.as_str(), run.moved(holder)?))));
     findings.extend(splits.into_values());
     findings.extend(run.before.iter().filter_map(|holder| Some((holder.mount.label.as_str(), run.unmounted(holder)?))));
-    merged(findings)
+    let mut findings = merged(findings);
+    for (service, result) in experiment.results(measurement) {
+        if let Some(loss) = result.data_loss
+            && findings.iter().all(|it| it.service != service.name || it.id == "data-split")
+        {
+            findings.extend(run.other_loss(service, loss));
+        }
+    }
+    findings
 }
 
 struct Run<'a> {
@@ -424,6 +430,28 @@ impl Run<'_> {
         let declaration = "if the image or every node has those files, list the volume under `shared_volumes` in the \
                            top-level `x-swarmlab`";
         Some(Finding { declaration: Some(declaration.into()), ..finding })
+    }
+
+    /// A loss that `why` would report, unless a rule about the service's mounts has a better account of it.
+    fn other_loss(&self, service: &Service, loss: Loss) -> Option<Finding> {
+        // The simulated volumes are all local, and the simulated servers know nothing of declarations.
+        let is_faithful = service.facts.data.is_none()
+            && !service.facts.clustered
+            && service.replaced.is_empty()
+            && service.replicas() == Some(1)
+            && service.data.iter().all(|mount| !mount.shared);
+        let is_judged = service.store.is_some() && !is_taken_for_cache(service) && !has_unknown_folder(service);
+        if !is_faithful || !is_judged || of_service(self.drill, service).any(|it| it.rule().impact == Impact::Data) {
+            return None;
+        }
+        let (id, fix) = match loss {
+            Loss::Gone => {
+                ("data-not-persisted", "back up the data, and restore it into a named volume at its data folder")
+            }
+            Loss::LeftBehind => ("volume-left-behind", "keep it on the node and the volume that hold the data"),
+        };
+        let message = format!("starts without its earlier data after {}", event(self.drill, self.experiment));
+        Some(Finding::new(id, service, message).with_hint("volumes", fix.into()))
     }
 
     fn is_abandoned(&self, old: &Holder) -> bool {

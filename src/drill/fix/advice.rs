@@ -445,6 +445,13 @@ impl Advisor<'_> {
             _ if cause.contains("/run/secrets/") && cause.contains("no such file") => {
                 Advice::without_fix("secrets", "list that secret under the service's `secrets`, or correct the path")
             }
+            _ if cause.contains("has been removed in v3") => Advice::without_fix(
+                "command",
+                "replace the options of providers.docker with those of providers.swarm, and remove swarmMode",
+            ),
+            _ if cause.contains("command traefik error") => {
+                Advice::without_fix("command", "correct that option for this version of Traefik")
+            }
             _ if cause.contains("share no network") => {
                 Advice::without_fix("networks", "attach both services to one network")
             }

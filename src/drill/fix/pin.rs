@@ -4,9 +4,10 @@
 //! patch never names a node: it uses a label that the user sets, or the constraint of a service that is already pinned.
 
 use super::advice::CONSTRAINTS;
-use super::{Change, Edit, Fix, NodeLabel};
+use super::{Change, Edit, Fix, NodeLabel, Pin};
 use crate::drill::Drill;
 use crate::drill::service::Service;
+use crate::report::shell_word;
 use crate::scenario::{HostRole, HostSpec};
 use crate::swarm::scheduler::Constraint;
 
@@ -25,6 +26,8 @@ pub fn fixes(drill: &Drill, service: &Service, hosts: &[String]) -> Vec<Fix> {
     if service.is_global() || group.iter().any(|it| has_copies(it) && it.role.exclusive) {
         return Vec::new();
     }
+    let (pinned, free): (Vec<&Service>, Vec<&Service>) = group.iter().partition(|it| eligible(&[it]).len() == 1);
+    let anchor = pinned.first().copied().or_else(|| keeper(&group)).unwrap_or(service);
     let fix = |constraints: &[String], members: &[&Service], note: &str| {
         let names: Vec<&str> = members.iter().map(|it| it.name.as_str()).collect();
         let of = if names == [service.name.as_str()] { String::new() } else { format!(" of {}", names.join(" and ")) };
@@ -36,15 +39,26 @@ pub fn fixes(drill: &Drill, service: &Service, hosts: &[String]) -> Vec<Fix> {
         let manual = if group.iter().any(has_copies) {
             Some("each node has its own copy of the data; merge them first".into())
         } else if may_abandon_copy(&group, members) {
-            Some("services on different nodes each have their own copy of the data; merge them first".into())
+            let writers = members.iter().filter(|it| it.has_local_data() && it.name != anchor.name);
+            let writers = Vec::from_iter(writers.map(|it| it.name.as_str())).join(" and ");
+            Some(format!(
+                "a move leaves the data of {writers} behind; copy the volumes to the node of {}, and merge them first",
+                anchor.name
+            ))
+        } else if eligible(&[anchor]).len() > candidates.len() {
+            Some(format!("the constraints of another of these services may exclude the node of {}", anchor.name))
         } else {
             let is_host_path = mounts.any(|mount| !mount.shared && mount.key.starts_with('/'));
             is_host_path.then(|| "it is not needed if the host path is a network mount".into())
         };
-        Fix { manual, ..Fix::new(&drill.stack.source, summary, edits) }
+        let moved = names.iter().filter(|name| **name != anchor.name).map(|name| (*name).to_owned()).collect();
+        Fix {
+            manual,
+            pin: Some(Pin { anchor: anchor.name.clone(), moved }),
+            ..Fix::new(&drill.stack.source, summary, edits)
+        }
     };
 
-    let (pinned, free): (Vec<&Service>, Vec<&Service>) = group.iter().partition(|it| eligible(&[it]).len() == 1);
     if let Some(leader) = pinned.first() {
         let written = drill.stack.source.settings(&leader.name, CONSTRAINTS);
         let items = written.iter().filter_map(|list| list.as_array()).flatten().filter_map(|item| item.as_str());
@@ -56,13 +70,29 @@ pub fn fixes(drill: &Drill, service: &Service, hosts: &[String]) -> Vec<Fix> {
             .collect();
     }
     if drill.cluster.is_generated {
-        let label =
-            NodeLabel { name: format!("{}-{}-data", drill.stack.name, group[0].name), host: (*host).to_owned() };
+        let label = NodeLabel {
+            name: format!("{}-{}-data", drill.stack.name, anchor.name),
+            host: (*host).to_owned(),
+            service: anchor.name.clone(),
+            lookup: lookup(anchor),
+        };
         return vec![Fix { label: Some(label.clone()), ..fix(&[label.constraint()], &group, "") }];
     }
     let constraint = format!("node.hostname == {}", drill.cluster.real_name(host));
-    let manual = Some("name the node that has the data, which `docker service ps` shows".into());
+    let manual = Some(format!("name the node of {}, which has the data; `docker service ps` shows it", anchor.name));
     vec![Fix { manual, ..fix(&[constraint], &group, "; if another node has the data, name that one") }]
+}
+
+/// The member of a group that has the most to lose by a move: a database with local data, or else any writer.
+fn keeper<'a>(group: &[&'a Service]) -> Option<&'a Service> {
+    group.iter().copied().min_by_key(|service| (!service.has_local_data(), !service.role.exclusive))
+}
+
+/// The command that prints the node of a service's task.
+fn lookup(service: &Service) -> String {
+    let may_have_ended = service.is_job() || service.role.setup;
+    let filter = if may_have_ended { "" } else { " -f desired-state=running" };
+    format!("docker service ps{filter} --format '{{{{.Node}}}}' {}", shell_word(&service.spec.name))
 }
 
 /// Whether pinning the `moved` members of a group can take a writer away from its files. A lone writer stays if the

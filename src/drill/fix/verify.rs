@@ -157,7 +157,7 @@ impl Verifier<'_> {
 
     /// With `--only`, a weakness that the other experiments find must not be blamed on a fix.
     fn learn_skipped_experiments(&mut self) -> Result<(), String> {
-        if self.ran.len() == self.drill.experiment_count {
+        if self.ran.len() == self.drill.planned.len() {
             return Ok(());
         }
         let whole = Drill::on_cluster(self.options, self.read, Some(&self.drill.cluster))?;

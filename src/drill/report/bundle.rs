@@ -16,14 +16,14 @@ pub(crate) struct Bundle<'a> {
     suites: Vec<(String, Vec<Case>)>,
     results: Vec<Value>,
     diff: String,
-    prerequisites: Vec<String>,
-    restarts: Vec<String>,
+    instructions: String,
+    has_prerequisites: bool,
 }
 
 impl<'a> Bundle<'a> {
     /// The paths in SARIF and in annotations are relative to `root`, given that the drills ran in `directory`.
     pub(crate) fn new(directory: &'a str, root: &'a str) -> Self {
-        let (stacks, outlines, suites, results, diff, prerequisites) = Default::default();
+        let (stacks, outlines, suites, results, diff, instructions) = Default::default();
         Self {
             repository: Repository { directory, root },
             stacks,
@@ -31,8 +31,8 @@ impl<'a> Bundle<'a> {
             suites,
             results,
             diff,
-            prerequisites,
-            restarts: Vec::new(),
+            instructions,
+            has_prerequisites: false,
         }
     }
 
@@ -44,9 +44,12 @@ impl<'a> Bundle<'a> {
         self.outlines.push(outline);
         self.suites.push((format!("drill {file}"), report.test_cases()));
         self.results.extend(report.sarif_results(self.repository));
-        self.restarts.extend(report.patch_restarts().iter().map(|service| format!("{service} ({file})")));
-        self.diff += &report.diff(name);
-        self.prerequisites.extend(report.patch_prerequisites().iter().map(|command| format!("{command}  # {file}")));
+        let diff = report.diff(name);
+        if !diff.is_empty() {
+            self.instructions += &format!("\nFor {}:\n{}", file.escape_debug(), report.patch_instructions());
+        }
+        self.diff += &diff;
+        self.has_prerequisites |= !report.patch_prerequisites().is_empty();
     }
 
     /// Adds a stack that could not be drilled. Returns its annotation for GitHub Actions.
@@ -84,10 +87,10 @@ impl<'a> Bundle<'a> {
     }
 
     pub(crate) fn to_patch(&self) -> String {
-        patch(&self.diff, &self.prerequisites, &self.restarts)
+        patch(&self.diff, &self.instructions)
     }
 
     pub(crate) fn has_prerequisites(&self) -> bool {
-        !self.prerequisites.is_empty()
+        self.has_prerequisites
     }
 }

@@ -39,6 +39,7 @@ impl Report<'_> {
             untested,
             self.guessed_cluster(),
             self.guessed_labels(),
+            self.movable_host_ports(),
             self.unsimulated_calls(),
             listing("Not checked: the passwords in the calls of", callers.map(|it| &it.name), ""),
             self.local_images(),
@@ -89,6 +90,19 @@ impl Report<'_> {
             calls.extend(stores.map(|store| format!("{} to {}", caller.name, store.name)));
         }
         listing("Not simulated: calls from", calls, " A real caller may fail whenever its data store is down.")
+    }
+
+    /// The drill's requests pass a load balancer with health checks, which follows such a port.
+    fn movable_host_ports(&self) -> Option<String> {
+        let mut names = Vec::new();
+        for service in self.drill.stack.services.iter().filter(|it| it.has_host_port()) {
+            let nodes = self.drill.cluster.hosts.iter().filter(|host| is_eligible(host, service)).count();
+            if service.replicas().is_some_and(|replicas| (1..nodes).contains(&replicas)) {
+                names.push(&service.name);
+            }
+        }
+        let effect = " The drill assumes a load balancer before all nodes; with DNS for one node, the outage lasts.";
+        listing("A host-mode port can move to another node with any new task of", names, effect)
     }
 
     fn guessed_labels(&self) -> Option<String> {

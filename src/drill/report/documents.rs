@@ -95,6 +95,9 @@ impl Report<'_> {
             let message = format!("{}; ignored: {}", entry.message(), ignore.reason);
             cases.push(Case { details: String::new(), ..case(entry, Status::Skipped, &message) });
         }
+        if let Some(route) = self.refused_placeholder() {
+            cases.push(Case::new(&route.label(), Status::Failure, route.reason.explanation()));
+        }
         for name in self.drill.stack.services.iter().map(|service| &service.name) {
             let is_clean = self.entries.iter().all(|it| it.finding.service != *name);
             if is_clean && self.rows.iter().any(|row| row.service == *name) {

@@ -1,7 +1,7 @@
 //! The report as typed data, for the JSON report, the HTML report and the web page.
 
 use super::caveats::GIVE_CLUSTER;
-use super::results::Grid;
+use super::grid::Grid;
 use super::text::by_advice;
 use super::{Entry, Report};
 use crate::drill::fix::{self, Fix};
@@ -36,6 +36,8 @@ pub(crate) struct Outline {
     fixed: Option<String>,
     /// The commands to run before deploying that file.
     prerequisites: Vec<String>,
+    /// Which services that deployment moves and restarts.
+    effects: Vec<String>,
 }
 
 /// The findings of one rule.
@@ -170,7 +172,8 @@ impl Report<'_> {
             tables: self.tables(),
             assumptions: self.merged_assumptions(),
             fixed: drafts.first().filter(|draft| draft.is_changed()).map(|draft| draft.text().to_owned()),
-            prerequisites: self.patch_prerequisites(),
+            prerequisites: self.labelling_steps(),
+            effects: self.patch_effects(),
         }
     }
 }

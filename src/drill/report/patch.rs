@@ -1,7 +1,7 @@
 //! The verified fixes as one unified diff.
 
 use super::{Entry, Report};
-use crate::drill::fix::{self, Fix};
+use crate::drill::fix::{self, Fix, NodeLabel, Pin};
 use std::collections::BTreeSet;
 
 impl Entry {
@@ -46,13 +46,50 @@ impl Report<'_> {
     ///
     /// `name` turns the path of a stack file into one that is relative to the folder where the patch is applied.
     pub fn to_patch(&self, name: &dyn Fn(&str) -> String) -> String {
-        patch(&self.diff(name), &self.patch_prerequisites(), &self.patch_restarts())
+        patch(&self.diff(name), &self.patch_instructions())
     }
 
-    /// The services whose tasks are replaced when the patched files are deployed.
-    pub(super) fn patch_restarts(&self) -> Vec<String> {
+    /// For each label, whose node gets it, and the commands that find and label that node.
+    pub(super) fn labelling_steps(&self) -> Vec<String> {
+        let labels = self.patched().into_iter().filter_map(|fix| fix.label.as_ref());
+        BTreeSet::from_iter(labels.map(NodeLabel::steps)).into_iter().flatten().collect()
+    }
+
+    /// Which tasks are replaced when the patched files are deployed, in sentences.
+    pub(super) fn patch_effects(&self) -> Vec<String> {
+        let pins = self.patched().into_iter().filter_map(|fix| fix.pin.as_ref()).filter(|pin| !pin.moved.is_empty());
+        let moves = BTreeSet::from_iter(pins.map(|Pin { anchor, moved }| {
+            format!("Deploying the patch moves {} to the node of {anchor}, unless already there.", moved.join(", "))
+        }));
+        let mut sentences = Vec::from_iter(moves);
         let edits = self.patched().into_iter().flat_map(|fix| &fix.edits).filter(|edit| edit.restarts_tasks());
-        edits.map(|edit| edit.path[1].clone()).collect::<BTreeSet<_>>().into_iter().collect()
+        let restarted = Vec::from_iter(BTreeSet::from_iter(edits.map(|edit| edit.path[1].as_str())));
+        if !sentences.is_empty() {
+            sentences.push("A task that moves is restarted, and leaves its own files and local volumes behind.".into());
+        }
+        if !restarted.is_empty() {
+            sentences.push(format!(
+                "Deploying the patch restarts {}. Files outside volumes are then lost.",
+                restarted.join(", ")
+            ));
+        }
+        if sentences.is_empty() {
+            sentences.push("Deploying the patch restarts no service.".into());
+        }
+        sentences
+    }
+
+    /// The lines between the patch's title and its diff.
+    pub(super) fn patch_instructions(&self) -> String {
+        let mut text = String::from_iter(self.labelling_steps().iter().map(|line| format!("    {line}\n")));
+        if !text.is_empty() {
+            text.insert_str(0, "Before you deploy, label the node that has the data, or the tasks stay Pending:\n");
+            text += &format!(
+                "If your stack is not called {}, change that prefix of the service's name.\n",
+                self.drill.stack.name
+            );
+        }
+        text + &self.patch_effects().join("\n") + "\n"
     }
 
     pub(super) fn diff(&self, name: &dyn Fn(&str) -> String) -> String {
@@ -67,15 +104,6 @@ impl Report<'_> {
 }
 
 /// A diff below its title and its prerequisites, or nothing if it is empty.
-pub(super) fn patch(diff: &str, prerequisites: &[String], restarts: &[String]) -> String {
-    let mut steps: String = prerequisites.iter().map(|command| format!("    {command}\n")).collect();
-    if !steps.is_empty() {
-        steps.insert_str(0, "Before you deploy, label the node that has the data, or the tasks stay Pending:\n");
-    }
-    if restarts.is_empty() {
-        steps += "Deploying it restarts no service.\n";
-    } else {
-        steps += &format!("Deploying it restarts {}. Files outside volumes are then lost.\n", restarts.join(", "));
-    }
+pub(super) fn patch(diff: &str, steps: &str) -> String {
     if diff.is_empty() { String::new() } else { format!("{}\n{steps}\n{diff}", Report::PATCH_TITLE) }
 }

@@ -1,15 +1,16 @@
 //! What happened to each service in each kind of disruption, whether or not that is a finding.
 
 use super::Report;
+use super::grid::Column;
 use crate::drill::experiment::Kind;
-use crate::drill::findings::Finding;
-use crate::drill::measure::Harm;
+use crate::drill::findings::{Finding, Impact};
+use crate::drill::measure::{Harm, ServiceResult};
+use crate::drill::service::Service;
 use crate::drill::{Experiment, Measurement};
 use crate::engine::Duration;
-use serde::Serialize;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Something that happened to a service, the least harmful first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,9 +27,9 @@ pub(super) enum Effect {
     DataLost,
 }
 
-/// Whole seconds, rounded up so that no outage reads as none.
+/// Whole seconds, rounded up so that no outage reads as none. The space does not break a line.
 pub(super) fn length(duration: Duration) -> String {
-    format!("{} s", (duration.as_millis().max(1) + 999) / 1_000)
+    format!("{}\u{a0}s", (duration.as_millis().max(1) + 999) / 1_000)
 }
 
 impl Effect {
@@ -50,18 +51,26 @@ impl Effect {
     fn names(self) -> (&'static str, &'static str) {
         match self {
             Self::LacksReplicas => ("lacks-replicas", "fewer replicas"),
-            Self::Clients(Harm::SomeFail) => ("fails-some", "some requests fail"),
+            Self::Clients(Harm::SomeFail) => ("fails-some", "some errors"),
             Self::Clients(Harm::Down(_)) => ("down", "down"),
             Self::Clients(Harm::StaysDown) => ("stays-down", "stays down"),
             Self::Misconfigured => ("misconfigured", "misconfigured"),
-            Self::KeepsFailing => ("keeps-failing", "requests keep failing"),
+            Self::KeepsFailing => ("keeps-failing", "keeps failing"),
             Self::DoesNotStart => ("does-not-start", "does not start"),
             Self::Rejected => ("rejected", "rejected"),
-            Self::DataOpenTwice => ("data-open-twice", "two servers on its data"),
+            Self::DataOpenTwice => ("data-open-twice", "two writers"),
             Self::DataSplit => ("data-split", "data split"),
-            Self::DataLeftBehind => ("data-left-behind", "data left behind"),
+            Self::DataLeftBehind => ("data-left-behind", "data stranded"),
             Self::DataLost => ("data-lost", "data lost"),
         }
+    }
+
+    pub fn words(self) -> &'static str {
+        self.names().1
+    }
+
+    pub fn is_about_clients(self) -> bool {
+        self < Self::DataOpenTwice && self != Self::Misconfigured
     }
 
     pub fn outage(self) -> Option<Duration> {
@@ -98,31 +107,87 @@ impl Outcome {
         self.service == other.service && has_cause && self.effect.covers(other.effect)
     }
 
-    fn cell_text(&self) -> String {
-        let time = self.effect.outage().map(|outage| format!(" {}", length(outage))).unwrap_or_default();
-        let cause = self.cause.as_ref().map(|name| format!(" (due to {name})")).unwrap_or_default();
-        format!("{}{time}{cause}", self.effect.names().1)
-    }
-
     fn to_json(&self) -> Value {
         let seconds = self.effect.outage().map(|outage| outage.as_millis() as f64 / 1e3);
         json!({ "service": self.service, "effect": self.effect.names().0, "seconds": seconds, "cause": self.cause })
     }
 }
 
-/// The worst outcomes of each kind that has run, the most harmful first. Those of `Deploy` need no disruption.
+/// Why a service stays down by itself. Of several runs, the last variant counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Basis {
+    WaitsForNode,
+    ManualRollback,
+    Unexplained,
+    Finding,
+}
+
+impl Basis {
+    /// `findings` are those of the run.
+    fn of(column: Column, service: &Service, result: &ServiceResult, findings: &[Finding]) -> Self {
+        let mut own = findings.iter().filter(|it| it.service == service.name && it.rule().impact != Impact::Data);
+        match column {
+            _ if own.next().is_some() || service.fails_from_start => Self::Finding,
+            Column::NodeLost if result.pending || service.is_global() => Self::WaitsForNode,
+            Column::BadRelease if service.keeps_state() => Self::ManualRollback,
+            _ => Self::Unexplained,
+        }
+    }
+}
+
 #[derive(Default)]
-pub(super) struct Results(pub BTreeMap<Kind, Vec<Outcome>>);
+pub(super) struct Results {
+    /// The worst outcomes of each kind that has run, the most harmful first. Those of `Deploy` need no disruption.
+    pub by_kind: BTreeMap<Kind, Vec<Outcome>>,
+    bases: BTreeMap<(Column, String), Basis>,
+    /// The services that got a new task in place of another.
+    replaced: BTreeSet<(Column, String)>,
+}
 
 impl Results {
     fn add(&mut self, kind: Kind, new: Outcome) {
-        let outcomes = self.0.entry(kind).or_default();
+        let outcomes = self.by_kind.entry(kind).or_default();
         if !outcomes.iter().any(|old| old.covers(&new)) {
             outcomes.retain(|old| !new.covers(old));
             outcomes.push(new);
             // A cause precedes its consequences.
             outcomes.sort_by_key(|it| (Reverse(it.effect), it.cause.clone(), it.service.clone()));
         }
+    }
+
+    /// `None` unless the outcome is that its service stays down by itself.
+    pub fn basis(&self, outcome: &Outcome, column: Column) -> Option<Basis> {
+        if outcome.cause.is_some() || outcome.effect != Effect::Clients(Harm::StaysDown) {
+            return None;
+        }
+        self.bases.get(&(column, outcome.service.clone())).copied()
+    }
+
+    /// Whether a service has this effect without any disruption.
+    pub fn is_permanent(&self, service: &str, effect: Effect) -> bool {
+        self.by_kind.get(&Kind::Deploy).into_iter().flatten().any(|it| it.service == service && it.effect == effect)
+    }
+
+    /// The services that had an effect in any run.
+    pub fn suffering(&self, effect: Effect) -> impl Iterator<Item = &str> {
+        self.by_kind.values().flatten().filter(move |it| it.effect == effect).map(|it| it.service.as_str())
+    }
+
+    pub fn was_replaced(&self, service: &str, column: Column) -> bool {
+        self.replaced.contains(&(column, service.to_owned()))
+    }
+
+    /// What a table of outages does not show about one kind of experiment.
+    pub fn remarks(&self, service: &str, kind: Kind) -> String {
+        let mut remarks = Vec::new();
+        for outcome in self.by_kind.get(&kind).into_iter().flatten().filter(|it| it.service == service) {
+            match (&outcome.cause, outcome.effect) {
+                (Some(cause), _) => remarks.push(format!("due to {cause}")),
+                (None, Effect::Clients(_)) => {}
+                (None, effect) => remarks.push(effect.words().to_owned()),
+            }
+        }
+        remarks.join(", ")
     }
 
     pub fn add_finding(&mut self, kind: Kind, finding: &Finding) {
@@ -133,9 +198,16 @@ impl Results {
     }
 
     /// `unpersisted` are the services that keep their data in their containers.
-    pub fn add_run(&mut self, experiment: &Experiment, measurement: &Measurement, unpersisted: &[&str]) {
+    pub fn add_run(
+        &mut self,
+        experiment: &Experiment,
+        measurement: &Measurement,
+        findings: &[Finding],
+        unpersisted: &[&str],
+    ) {
         let kind = experiment.kind;
-        self.0.entry(kind).or_default();
+        let column = Column::of(kind);
+        self.by_kind.entry(kind).or_default();
         for (service, result) in experiment.results(measurement) {
             let name = service.name.as_str();
             for (culprit, harm) in &result.harms {
@@ -145,83 +217,23 @@ impl Results {
             if result.recovery.is_none() && !result.down && result.hosts.len() < result.hosts_before.len() {
                 self.add(kind, Outcome::own(name, Effect::LacksReplicas));
             }
-            if unpersisted.contains(&name) && result.survivors < result.hosts_before.len() {
-                self.add(kind, Outcome::own(name, Effect::DataLost));
+            if result.harms.get(name) == Some(&Harm::StaysDown) {
+                let basis = Basis::of(column, service, result, findings);
+                self.bases.entry((column, name.to_owned())).and_modify(|old| *old = basis.max(*old)).or_insert(basis);
+            }
+            if result.survivors < result.hosts_before.len() {
+                self.replaced.insert((column, name.to_owned()));
+                if unpersisted.contains(&name) {
+                    self.add(kind, Outcome::own(name, Effect::DataLost));
+                }
             }
         }
     }
 }
 
-/// The results with a column for each kind of disruption, and a row for each service.
-#[derive(Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-pub(super) struct Grid {
-    pub columns: Vec<&'static str>,
-    pub rows: Vec<(String, Vec<GridCell>)>,
-}
-
-#[derive(Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-pub(super) struct GridCell {
-    pub tone: GridTone,
-    pub lines: Vec<String>,
-}
-
-#[derive(Clone, Copy, Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-#[serde(rename_all = "lowercase")]
-pub(super) enum GridTone {
-    Good,
-    Warn,
-    Bad,
-    Muted,
-}
-
 impl Report<'_> {
-    /// Completes "If ...".
-    pub(super) fn condition(&self, kind: Kind) -> &'static str {
-        let managers = self.drill.cluster.managers().len();
-        match kind {
-            Kind::Deploy => "nothing is disrupted",
-            Kind::NodeLoss if managers < 3 => "a worker loses power",
-            Kind::NodeLoss => "another node loses power",
-            Kind::LeaderLoss => "the leader loses power",
-            Kind::Drain => "a node is drained",
-            Kind::EngineRestart => "Docker restarts",
-            Kind::HostReboot => "a node reboots",
-            Kind::ClusterReboot => "all nodes reboot",
-            Kind::QuorumLoss if managers < 3 => "a manager is off 1 min",
-            Kind::QuorumLoss => "the quorum is lost",
-            Kind::Update => "a good release is out",
-            Kind::BrokenUpdate => "a bad release is out",
-            Kind::Change => "the change is deployed",
-        }
-    }
-
-    pub(super) fn grid(&self) -> Grid {
-        let kinds = self.results.0.keys().copied();
-        let names = self.drill.stack.services.iter().map(|service| &service.name);
-        let rows =
-            names.map(|name| (name.clone(), kinds.clone().map(|kind| self.cell(name, kind)).collect())).collect();
-        Grid { columns: kinds.map(|kind| self.condition(kind)).collect(), rows }
-    }
-
-    fn cell(&self, service: &str, kind: Kind) -> GridCell {
-        let own: Vec<_> =
-            self.results.0[&kind].iter().filter(|it| it.service == service || it.service.is_empty()).collect();
-        if let Some(worst) = own.first() {
-            let tone = if worst.effect >= Effect::Clients(Harm::StaysDown) { GridTone::Bad } else { GridTone::Warn };
-            return GridCell { tone, lines: own.into_iter().map(Outcome::cell_text).collect() };
-        }
-        if self.rows.iter().any(|row| row.service == service && (row.kind == kind || kind == Kind::Deploy)) {
-            GridCell { tone: GridTone::Good, lines: vec!["up".into()] }
-        } else {
-            GridCell { tone: GridTone::Muted, lines: vec!["not measured".into()] }
-        }
-    }
-
     pub(super) fn results_json(&self) -> Value {
-        let kinds = self.results.0.iter();
+        let kinds = self.results.by_kind.iter();
         kinds.map(|(kind, outcomes)| (kind.name(), outcomes.iter().map(Outcome::to_json).collect::<Value>())).collect()
     }
 }

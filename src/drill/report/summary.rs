@@ -1,134 +1,74 @@
-//! The last screen of a report: the results in plain words, the verdict, and the next step.
+//! The last screen of a report: the grid, the verdict, and the next step.
 
-use super::results::{Effect, GridCell, GridTone, Outcome, length};
-use super::text::{COLUMNS, some_of, wrapped};
+use super::grid::{Grid, GridCell, GridTone};
+use super::results::Effect;
+use super::text::listed;
 use super::{Report, counted};
-use crate::drill::experiment::Kind;
 use crate::drill::findings::Impact;
-use crate::drill::measure::Harm;
 use crate::report::ci::markdown;
-use crate::wrap::fill;
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use unicode_width::UnicodeWidthStr;
 
-/// A terminal of 24 lines also shows the next prompt.
-const SCREEN_LINES: usize = 23;
-/// What the command prints after the report if it writes a patch.
-const PATCH_LINES: usize = 2;
-const CONDITION_COLUMNS: usize = 26;
-const MAX_NAME_CHARS: usize = 20;
+const GAP: usize = 2;
+/// A name is not abbreviated below this length, even if its row is then too long.
+const MIN_NAME_CHARS: usize = 12;
 
-/// How much a row says, the most first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Detail {
-    Exact,
-    /// Outages that end share their longest time.
-    MergedTimes,
-    FewNames,
-    /// Only as many of the most harmful clauses as fit in this many lines.
-    Cut(usize),
+fn widest(texts: &[String]) -> usize {
+    texts.iter().map(|text| text.width()).max().unwrap_or(0)
 }
 
-const DETAILS: [Detail; 5] = [Detail::Exact, Detail::MergedTimes, Detail::FewNames, Detail::Cut(2), Detail::Cut(1)];
+/// A name without its middle, since the names of one stack often share a start or an end.
+fn abbreviated(name: &str, width: usize) -> String {
+    let letters = Vec::from_iter(name.chars());
+    if letters.len() <= width {
+        return name.to_owned();
+    }
+    let end = (width - 2) / 2;
+    format!(
+        "{}..{}",
+        String::from_iter(&letters[..width - 2 - end]),
+        String::from_iter(&letters[letters.len() - end..])
+    )
+}
 
-fn list(names: &BTreeSet<&str>, detail: Detail) -> String {
-    let names = Vec::from_iter(names.iter().copied());
-    match &names[..] {
-        [""] => "the stack".into(),
-        [_, _, ..] if detail >= Detail::FewNames && names.join(", ").len() > MAX_NAME_CHARS => {
-            if detail == Detail::FewNames { some_of(&names, MAX_NAME_CHARS) } else { counted(names.len(), "service") }
+impl Grid {
+    /// The title and the cells of a column.
+    fn column(&self, index: usize, text: fn(&GridCell) -> String) -> Vec<String> {
+        let cells = self.rows.iter().map(|(_, cells)| text(&cells[index]).replace('\u{a0}', " "));
+        [self.columns[index].to_uppercase()].into_iter().chain(cells).collect()
+    }
+
+    /// One line for each service. A column has its cells in full if they fit.
+    fn to_lines(&self, width: usize) -> Vec<String> {
+        let mut names = vec!["WORST CASE".to_owned()];
+        names.extend(self.rows.iter().map(|(name, _)| name.clone()));
+        let mut columns = Vec::from_iter((0..self.columns.len()).map(|it| self.column(it, |cell| cell.short.clone())));
+        let room = width.saturating_sub(columns.iter().map(|column| widest(column) + GAP).sum());
+        let shorter = Vec::from_iter(names.iter().map(|name| abbreviated(name, room.max(MIN_NAME_CHARS))));
+        if BTreeSet::from_iter(&shorter).len() == names.len() {
+            names = shorter;
         }
-        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
-        _ => names.concat(),
-    }
-}
-
-/// The predicate for one service, and for several.
-fn predicates(outcome: &Outcome) -> [&'static str; 2] {
-    // A proxy may serve its other routes meanwhile, so it is not called down.
-    let is_induced = outcome.cause.is_some();
-    match outcome.effect {
-        Effect::LacksReplicas => ["stays short of replicas", "stay short of replicas"],
-        Effect::Clients(Harm::SomeFail) => ["fails some requests", "fail some requests"],
-        Effect::Clients(Harm::Down(_)) if is_induced => ["fails", "fail"],
-        Effect::Clients(Harm::Down(_)) => ["is down", "are down"],
-        Effect::Clients(Harm::StaysDown) if is_induced => ["keeps failing", "keep failing"],
-        Effect::Clients(Harm::StaysDown) => ["stays down", "stay down"],
-        Effect::Misconfigured => ["is misconfigured", "are misconfigured"],
-        Effect::KeepsFailing => ["keeps failing requests", "keep failing requests"],
-        Effect::DoesNotStart => ["does not start", "do not start"],
-        Effect::Rejected => ["is rejected", "are rejected"],
-        Effect::DataOpenTwice => ["has two servers on its data", "have two servers on their data"],
-        Effect::DataSplit => ["has separate copies of its data", "have separate copies of their data"],
-        Effect::DataLeftBehind => ["starts without its data", "start without their data"],
-        Effect::DataLost => ["loses its data", "lose their data"],
-    }
-}
-
-/// `group` has one predicate, and its worst outcome comes first.
-fn clause(group: &[&Outcome], detail: Detail) -> String {
-    let names: BTreeSet<&str> = group.iter().map(|it| it.service.as_str()).collect();
-    let mut text = format!("{} {}", list(&names, detail), predicates(group[0])[usize::from(names.len() > 1)]);
-    if let Some(longest) = group[0].effect.outage().map(length) {
-        let is_exact = group.iter().all(|it| it.effect.outage().map(length).as_ref() == Some(&longest));
-        // The space in a time must not break a line.
-        text += &format!(" for {}{}", if is_exact { "" } else { "up to " }, longest.replace(' ', "\u{a0}"));
-    }
-    let causes: BTreeSet<&str> = group.iter().filter_map(|it| it.cause.as_deref()).collect();
-    if !causes.is_empty() {
-        text += &format!(" due to {}", list(&causes, detail));
-    }
-    text
-}
-
-fn share_clause(first: &Outcome, other: &Outcome, detail: Detail) -> bool {
-    let is_equal = first.cause == other.cause && first.effect.outage().map(length) == other.effect.outage().map(length);
-    predicates(first) == predicates(other) && (is_equal || detail > Detail::Exact)
-}
-
-fn row_lines(outcomes: &[Outcome], detail: Detail) -> Vec<String> {
-    let mut groups: Vec<Vec<&Outcome>> = Vec::new();
-    for outcome in outcomes {
-        match groups.iter_mut().find(|group| share_clause(group[0], outcome, detail)) {
-            Some(group) => group.push(outcome),
-            None => groups.push(vec![outcome]),
-        }
-    }
-    let mut clauses: Vec<String> = groups.iter().map(|group| clause(group, detail)).collect();
-    loop {
-        let ending = if clauses.len() < groups.len() { "; and more" } else { "" };
-        let lines = fill(&(clauses.join("; ") + ending), COLUMNS - CONDITION_COLUMNS, 0);
-        if clauses.len() <= 1 || !matches!(detail, Detail::Cut(max) if lines.len() > max) {
-            return lines.iter().map(|line| line.replace('\u{a0}', " ")).collect();
-        }
-        clauses.pop();
-    }
-}
-
-/// The lines of each row, with less detail in the longest and least harmful ones until they fit.
-fn fitted(rows: &[(&Kind, &Vec<Outcome>)], max_lines: usize) -> Vec<Vec<String>> {
-    let mut lines: Vec<_> = rows.iter().map(|(_, row)| row_lines(row, Detail::Exact)).collect();
-    for detail in DETAILS {
-        let mut order = Vec::from_iter(0..rows.len());
-        order.sort_by_key(|index| {
-            let (kind, outcomes) = rows[*index];
-            // Operators ask about these two first.
-            let is_main = matches!(kind, Kind::NodeLoss | Kind::BrokenUpdate);
-            (is_main, Reverse(lines[*index].len()), outcomes.first().map(|it| it.effect))
-        });
-        for index in order {
-            let shorter = row_lines(rows[index].1, detail);
-            if lines.iter().map(Vec::len).sum::<usize>() > max_lines && shorter.len() < lines[index].len() {
-                lines[index] = shorter;
+        let mut spare = room.saturating_sub(widest(&names));
+        for (index, column) in columns.iter_mut().enumerate() {
+            let full = self.column(index, |cell| cell.lines.join(", "));
+            if let Some(rest) = (spare + widest(column)).checked_sub(widest(&full)) {
+                spare = rest;
+                *column = full;
             }
         }
+        let mut lines = vec![String::new(); names.len()];
+        for column in [&names].into_iter().chain(&columns) {
+            let width = widest(column) + GAP;
+            lines.iter_mut().zip(column).for_each(|(line, text)| *line += &format!("{text:width$}"));
+        }
+        lines.iter().map(|line| line.trim_end().to_owned()).collect()
     }
-    lines
 }
 
 fn markdown_cell(cell: &GridCell) -> String {
     let mark = match cell.tone {
         GridTone::Good => '🟢',
+        GridTone::Brief => '🔵',
         GridTone::Warn => '🟡',
         GridTone::Bad => '🔴',
         GridTone::Muted => '⚪',
@@ -137,31 +77,28 @@ fn markdown_cell(cell: &GridCell) -> String {
 }
 
 impl Report<'_> {
-    /// The table and the verdict, in one screen if `is_brief`.
+    /// The grid and the verdict. Those of 12 services fit a screen of 24 lines.
     pub(super) fn summary_lines(&self, is_brief: bool) -> Vec<String> {
-        let closing = wrapped([self.verdict()].into_iter().chain(self.meaning()).chain([self.next_step(is_brief)]));
-        if self.results.0.is_empty() {
-            return closing;
+        let mut lines = Vec::new();
+        let grid = self.grid();
+        if !grid.columns.is_empty() {
+            lines = grid.to_lines(self.columns());
+            lines.extend(self.wrapped((!grid.notes.is_empty()).then(|| grid.notes.join(" "))));
+            lines.push(String::new());
         }
-        // The table has a header, and an empty line below it.
-        let used = closing.len() + 2 + if self.is_patch_requested { PATCH_LINES } else { 0 };
-        let space = if is_brief { SCREEN_LINES.saturating_sub(used) } else { usize::MAX };
-        let unharmed = if self.results.0.contains_key(&Kind::Deploy) { "no further harm" } else { "no outage" };
-        let mut lines = vec![format!("{:CONDITION_COLUMNS$}Worst result for each service", "If")];
-        for (kind, row) in self.results.0.keys().zip(fitted(&Vec::from_iter(&self.results.0), space)) {
-            let mut condition = self.condition(*kind);
-            for line in &row {
-                let text = if line.is_empty() { unharmed } else { line };
-                lines.push(format!("{:CONDITION_COLUMNS$}{text}", std::mem::take(&mut condition)));
-            }
-        }
-        [lines, vec![String::new()], closing].concat()
+        lines
+            .extend(self.wrapped([self.verdict()].into_iter().chain(self.meaning()).chain([self.next_step(is_brief)])));
+        lines
     }
 
     /// What a pass says about the stack. `None` after a failure.
     pub(super) fn meaning(&self) -> Option<String> {
         if !self.passed() {
             return None;
+        }
+        let lost = self.results.suffering(Effect::DataLost).chain(self.results.suffering(Effect::DataLeftBehind));
+        if let Some(names) = listed(lost) {
+            return Some(format!("Passed, although {names} lost data."));
         }
         let impacts: Vec<&str> = self.fail_on.iter().map(|impact| impact.name()).collect();
         let excluded = match &impacts[..] {
@@ -196,12 +133,12 @@ impl Report<'_> {
         } else if let Some(entry) = by_hand.or(ranked.first()) {
             let subject = if entry.finding.service.is_empty() { "the stack" } else { &entry.finding.service };
             let place = if by_hand.is_none() && is_brief { "that --verbose gives" } else { "above" };
-            format!("follow the advice {place} for {} in {subject}", entry.finding.id)
+            format!("follow the advice {place} for {subject}")
         } else if self.drill.untested.iter().any(|it| it.reason.remedy().is_some()) {
             "supply what was not tested, as the top of this report describes".into()
         } else if self.drill.previous.is_some() {
             "run the drill without --from, to rehearse failures too".into()
-        } else if self.experiments.len() < self.drill.experiment_count {
+        } else if self.experiments.len() < self.drill.planned.len() {
             "run the other experiments too".into()
         } else if self.drill.cluster.is_generated && self.drill.cluster.hosts.len() > 1 {
             "describe your real nodes with --cluster".into()
@@ -215,7 +152,9 @@ impl Report<'_> {
     pub(crate) fn to_markdown(&self) -> String {
         let grid = self.grid();
         let mut text = format!("\n## Drill of {}\n\n", markdown(self.drill.stack.source.files[0].name()));
-        text += &format!("| If | {} |\n| --- |{}\n", grid.columns.join(" | "), " --- |".repeat(grid.columns.len()));
+        text += &format!("**{}** {}\n\n", markdown(&self.verdict()), markdown(&self.meaning().unwrap_or_default()));
+        text +=
+            &format!("| Worst case | {} |\n| --- |{}\n", grid.columns.join(" | "), " --- |".repeat(grid.columns.len()));
         for (service, cells) in &grid.rows {
             text += &format!(
                 "| {} | {} |\n",
@@ -223,7 +162,7 @@ impl Report<'_> {
                 Vec::from_iter(cells.iter().map(markdown_cell)).join(" | ")
             );
         }
-        text += &format!("\n**{}** {}\n\n", markdown(&self.verdict()), markdown(&self.meaning().unwrap_or_default()));
+        text += &format!("\n{}\n\n", markdown(&grid.notes.join(" ")));
         for line in self.ranked().into_iter().map(|entry| entry.headline()).chain(self.remarks()) {
             text += &format!("- {}\n", markdown(&line));
         }

@@ -2,19 +2,19 @@
 
 use super::{Entry, Report, counted};
 use crate::drill::findings::{Finding, Impact};
-use crate::drill::fix::Change;
+use crate::drill::fix::{Change, Fix};
 use crate::i18n::aligned;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// The usual limit on the lines of the brief report.
-const MAX_LINES: usize = 60;
-/// Its findings get this many, even if the remarks and the summary leave fewer.
-const MIN_FINDING_LINES: usize = 25;
-pub(super) const COLUMNS: usize = 80;
+/// The brief report leaves out what is optional in order to stay within this many lines.
+const MAX_LINES: usize = 40;
+const DEFAULT_COLUMNS: usize = 80;
 /// A list of services ends after about this many characters.
 pub(super) const MAX_LIST_CHARS: usize = 60;
 /// The most messages of one rule in the brief report.
 const MAX_HEADLINES: usize = 2;
+const YAML_INDENT: &str = "      ";
+const REPLAY_LABEL: &str = "  see: ";
 const MAX_SETTINGS: usize = 6;
 /// Rows of changes that come before the second fix of a finding.
 const FIRST_CHANGES: usize = 12;
@@ -23,17 +23,17 @@ const FIRST_CHANGES: usize = 12;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
     Always,
-    FirstFix,
-    OtherFixes,
     Replay,
+    OtherFixes,
 }
 
 type Block = (Priority, Vec<String>);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Layout {
-    Block,
-    OneLine,
+    /// With the YAML of each fix.
+    Full,
+    WithoutYaml,
 }
 
 /// Up to `max_chars` of names, and the number of the others.
@@ -51,20 +51,54 @@ fn services<'a>(entries: &[&'a Entry]) -> Vec<&'a str> {
     entries.iter().map(|entry| entry.finding.service.as_str()).collect()
 }
 
-/// Each rule with its services, on one line. `None` without findings.
+/// The distinct names as a phrase, shortened if they are many. `None` if there are none.
+pub(super) fn listed<'a>(names: impl IntoIterator<Item = &'a str>) -> Option<String> {
+    let names = Vec::from_iter(BTreeSet::from_iter(names));
+    let (last, others) = names.split_last()?;
+    if others.is_empty() || names.join(", ").len() > MAX_LIST_CHARS / 2 {
+        return Some(some_of(&names, MAX_LIST_CHARS / 2));
+    }
+    Some(format!("{} and {last}", others.join(", ")))
+}
+
+/// A sentence for each rule, with its services. `None` without findings.
 fn by_rule<'a>(findings: impl IntoIterator<Item = &'a Finding>) -> Option<String> {
-    let mut rules: BTreeMap<_, Vec<&str>> = BTreeMap::new();
-    findings.into_iter().for_each(|it| rules.entry((it.rank(), it.id)).or_default().push(&it.service));
-    let groups = rules.iter().map(|((_, id), names)| format!("{id} ({})", some_of(names, MAX_LIST_CHARS / 2)));
-    (!rules.is_empty()).then(|| groups.collect::<Vec<_>>().join(", "))
+    let mut rules: BTreeMap<_, Vec<&Finding>> = BTreeMap::new();
+    findings.into_iter().for_each(|it| rules.entry(it.rank()).or_default().push(it));
+    let mut sentences = Vec::new();
+    for group in rules.values() {
+        let names = listed(group.iter().map(|it| it.service.as_str()))?;
+        sentences.push(match group[0].id {
+            "no-rollback" => format!("A bad release of {names} is not rolled back."),
+            "single-point-of-failure" => format!("One lost node interrupts {names}."),
+            "update-downtime" => format!("An update interrupts {names}."),
+            "failed-requests" => format!("An update fails some requests to {names}."),
+            "rollback-downtime" => format!("A bad release interrupts {names} until it is rolled back."),
+            _ => format!("{} ({names}).", group[0].rule().summary.trim_end_matches('.')),
+        });
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 fn join(lines: impl IntoIterator<Item = String>) -> String {
     lines.into_iter().map(|line| line.replace('\n', " ") + "\n").collect()
 }
 
-pub(super) fn wrapped(sentences: impl IntoIterator<Item = String>) -> Vec<String> {
-    sentences.into_iter().flat_map(|sentence| crate::wrap::fill(&sentence, COLUMNS, 2)).collect()
+/// Breaks a line at spaces outside backticks. A command gets backslashes, so that it can still be copied, and YAML stays whole.
+fn wrap(line: &str, width: usize) -> Vec<String> {
+    if line.starts_with(YAML_INDENT) {
+        return vec![line.to_owned()];
+    }
+    let is_command = line.starts_with(REPLAY_LABEL);
+    let quote = if is_command { "'" } else { "`" };
+    let mut parts = Vec::from_iter(line.replace('\n', " ").split(quote).map(String::from));
+    for quoted in parts.iter_mut().skip(1).step_by(2).filter(|part| is_command || part.len() + 8 < width) {
+        *quoted = quoted.replace(' ', "\u{a0}");
+    }
+    let indent = if line.starts_with(' ') { 4 } else { 2 };
+    let ending = if is_command && line.len() > width { " \\" } else { "" };
+    let lines = crate::wrap::fill(&parts.join(quote), width.saturating_sub(ending.len()), indent);
+    lines.join(&format!("{ending}\n")).replace('\u{a0}', " ").split('\n').map(String::from).collect()
 }
 
 impl Entry {
@@ -85,29 +119,44 @@ impl Entry {
         let mut lines = vec![format!("  {}: {}", self.advice_label(), self.advice.text())];
         let declaration = self.finding.declaration.iter().map(|clause| format!("  or: {clause}"));
         let Some(fix) = self.advice.fixes.first() else {
-            let rejected = self.advice.rejected.iter().take(if layout == Layout::Block { usize::MAX } else { 1 });
+            let rejected = self.advice.rejected.iter();
             lines.extend(rejected.map(|(fix, reason)| format!("  tried: {fix}; but {reason}")).chain(declaration));
             return lines;
         };
-        let manual = fix.manual.as_ref().map(|reason| format!("# apply by hand: {reason}"));
-        let yaml: Vec<String> = match layout {
-            Layout::Block => manual.into_iter().chain(fix.to_yaml().lines().map(String::from)).collect(),
-            Layout::OneLine => {
-                vec![[fix.to_yaml_line(&self.finding.service)].into_iter().chain(manual).collect::<Vec<_>>().join("  ")]
-            }
-        };
-        lines.extend(yaml.iter().map(|line| format!("      {line}")).chain(declaration));
+        lines.extend(fix.manual.as_ref().map(|reason| format!("  apply by hand: {reason}")));
+        if layout == Layout::Full {
+            lines.extend(fix.to_yaml().lines().map(|line| format!("{YAML_INDENT}{line}")));
+        }
+        lines.extend(declaration);
         lines
     }
 
+    /// The advice in one sentence, with its place. `subject` says whom it is for, unless that is plain.
+    fn brief_advice(&self, subject: &str) -> String {
+        let fix = self.advice.fixes.first();
+        let text = fix.map_or_else(|| self.advice.text(), Fix::brief_text);
+        let manual = fix.and_then(|fix| fix.manual.as_ref()).map(|reason| format!("; apply by hand: {reason}"));
+        format!(
+            "  {}{subject}: {text}{} ({}:{})",
+            self.advice_label(),
+            manual.unwrap_or_default(),
+            self.file,
+            self.line
+        )
+    }
+
     fn replay_line(&self) -> Option<String> {
-        Some(self.command()).filter(|command| !command.is_empty()).map(|command| format!("  see: {command}"))
+        Some(self.command()).filter(|command| !command.is_empty()).map(|command| format!("{REPLAY_LABEL}{command}"))
     }
 
     /// The lines below the headline.
     pub(super) fn details(&self) -> String {
+        join(self.detail_lines(Layout::Full))
+    }
+
+    fn detail_lines(&self, layout: Layout) -> impl Iterator<Item = String> {
         let location = format!("  --> {}:{}", self.file, self.line);
-        join([location].into_iter().chain(self.advice_lines(Layout::Block)).chain(self.replay_line()))
+        [location].into_iter().chain(self.advice_lines(layout)).chain(self.replay_line())
     }
 
     /// Whether `other` is the downtime that a second replica, which fixes this finding, would also prevent.
@@ -173,57 +222,72 @@ fn group_headlines(group: &[&Entry]) -> Vec<String> {
 }
 
 /// `others` are all the reported findings.
-fn group_blocks(group: &[&Entry], others: &[&Entry], layout: Layout) -> Vec<Block> {
+fn group_blocks(group: &[&Entry], others: &[&Entry]) -> Vec<Block> {
     let same_cause: Vec<&Entry> =
         others.iter().copied().filter(|other| group.iter().any(|entry| entry.accounts_for(other))).collect();
     let mut headlines = group_headlines(group);
     headlines.extend(group_headlines(&same_cause).iter().map(|line| format!("  same cause: {line}")));
-    let (parts, mut blocks) = (by_advice(group), vec![(Priority::Always, headlines)]);
-    blocks.insert(0, (Priority::FirstFix, vec![String::new()]));
-    for (index, part) in parts.iter().enumerate() {
-        let location = match &services(part)[..] {
-            [first, others @ ..] if parts.len() > 1 && !others.is_empty() => {
-                format!(" ({first}; likewise {})", some_of(others, MAX_LIST_CHARS))
-            }
-            [first, ..] if group.len() > 1 => format!(" ({first})"),
-            _ => String::new(),
+    headlines.insert(0, String::new());
+    let mut blocks = vec![(Priority::Always, headlines)];
+    for (index, part) in by_advice(group).iter().enumerate() {
+        let subject = match &services(part)[..] {
+            _ if group.len() == 1 => String::new(),
+            [first, _, ..] => format!(" for {first}, as an example"),
+            names => format!(" for {}", names.concat()),
         };
-        let mut lines = vec![format!("  --> {}:{}{location}", part[0].file, part[0].line)];
-        lines.extend(part[0].advice_lines(layout));
-        blocks.push((if index == 0 { Priority::FirstFix } else { Priority::OtherFixes }, lines));
+        blocks.push((
+            if index == 0 { Priority::Always } else { Priority::OtherFixes },
+            vec![part[0].brief_advice(&subject)],
+        ));
     }
-    blocks.extend(group[0].replay_line().map(|line| (Priority::Replay, vec![line])));
+    // The most harmful finding always says how to watch it.
+    let priority = if others.first().is_some_and(|it| it.finding.id == group[0].finding.id) {
+        Priority::Always
+    } else {
+        Priority::Replay
+    };
+    blocks.extend(group[0].replay_line().map(|line| (priority, vec![line])));
     blocks
 }
 
-/// The lines of the most important blocks that fit, and whether all did.
-fn fit(blocks: &[Block], max_lines: usize) -> (Vec<String>, bool) {
+/// The lines of the required blocks, and of the most important others that fit.
+fn fit(blocks: &[Block], max_lines: usize) -> Vec<String> {
     let mut order: Vec<usize> = (0..blocks.len()).collect();
     order.sort_by_key(|index| blocks[*index].0);
-    let (mut kept, mut left) = (Vec::new(), max_lines);
-    for index in order {
-        let Some(rest) = left.checked_sub(blocks[index].1.len()) else { break };
-        kept.push(index);
-        left = rest;
-    }
-    kept.sort_unstable();
-    (kept.iter().flat_map(|index| blocks[*index].1.clone()).collect(), kept.len() == blocks.len())
+    let mut used = 0;
+    order.retain(|index| {
+        used += blocks[*index].1.len();
+        used <= max_lines || blocks[*index].0 == Priority::Always
+    });
+    order.sort_unstable();
+    order.iter().flat_map(|index| blocks[*index].1.clone()).collect()
 }
 
 impl Report<'_> {
+    pub(super) fn columns(&self) -> usize {
+        self.width.unwrap_or(DEFAULT_COLUMNS)
+    }
+
+    pub(super) fn wrapped(&self, lines: impl IntoIterator<Item = String>) -> Vec<String> {
+        lines.into_iter().flat_map(|line| wrap(&line, self.columns())).collect()
+    }
+
+    /// Lines of the quiet or the full report.
+    fn paragraphs(&self, lines: impl IntoIterator<Item = String>) -> String {
+        if self.width.is_some() { join(self.wrapped(lines)) } else { join(lines) }
+    }
+
     /// Scripts read the verdict from the first line, so that is not wrapped.
     fn opening_lines(&self) -> Vec<String> {
-        let scope = self.scope().split_inclusive(". ").map(String::from).collect::<Vec<_>>();
-        [vec![self.verdict()], wrapped(scope), wrapped(self.remarks())].concat()
+        [vec![self.verdict()], self.wrapped([self.scope()]), self.wrapped(self.remarks())].concat()
     }
 
     /// What the patch brings to light.
     pub(super) fn revealed_note(&self) -> Option<String> {
         let follow_ups = self.follow_ups.iter().map(|(finding, _)| finding);
         let fixed =
-            by_rule(follow_ups).map(|list| format!("The patch also fixes what its first changes leave: {list}."));
-        let left =
-            by_rule(&self.revealed).map(|list| format!("With the fixes, these less harmful findings appear: {list}."));
+            by_rule(follow_ups).map(|list| format!("The patch also fixes what its first changes leave: {list}"));
+        let left = by_rule(&self.revealed).map(|list| format!("With the fixes, this lesser harm appears: {list}"));
         Some(fixed.into_iter().chain(left).collect::<Vec<_>>().join(" ")).filter(|note| !note.is_empty())
     }
 
@@ -246,10 +310,13 @@ impl Report<'_> {
             let priority = if index < FIRST_CHANGES { Priority::Always } else { Priority::OtherFixes };
             blocks.push((priority, [title, vec![line]].concat()));
         }
+        if rows.len() > FIRST_CHANGES {
+            blocks.push((Priority::Always, vec!["  --verbose lists every change.".into()]));
+        }
         blocks
     }
 
-    /// The verdict, the findings by harm with repeats grouped, and the results, in about 60 lines. Hardening is only listed,
+    /// The verdict, the findings by harm with repeats grouped, and the grid, in about 40 lines. Hardening is only summarised,
     /// unless it fails the drill.
     ///
     /// Control characters are not escaped.
@@ -257,41 +324,42 @@ impl Report<'_> {
         let mut lines = self.opening_lines();
         let is_folded = |entry: &&Entry| entry.impact() == Impact::Hardening && !self.fails(entry);
         let (folded, ranked): (Vec<&Entry>, Vec<&Entry>) = self.ranked().into_iter().partition(is_folded);
-        let hardening = by_rule(folded.iter().map(|entry| &entry.finding)).map(|list| format!("Hardening: {list}."));
-        let mut footer: Vec<String> = wrapped([String::new()].into_iter().chain(hardening).chain(self.revealed_note()));
+        let mut footer = vec![String::new()];
+        footer.extend(by_rule(folded.iter().map(|entry| &entry.finding)));
+        if self.is_patch_requested {
+            footer.extend(self.revealed_note());
+        }
         if self.passed() && !ranked.is_empty() {
             footer.push("--fail-on data,outage would fail this drill.".into());
         }
         let assumptions = counted(self.merged_assumptions().len(), "assumption");
-        let summary = self.summary_lines(true);
-        let space = MAX_LINES.saturating_sub(lines.len() + footer.len() + summary.len() + 2).max(MIN_FINDING_LINES);
+        footer.push(format!("--verbose shows every finding, fix and experiment, and {assumptions}."));
+        let footer = [self.wrapped(footer), vec![String::new()], self.summary_lines(true)].concat();
         let mut groups = self.groups();
         groups.retain(|group| !is_folded(&group[0]));
         groups.iter_mut().for_each(|group| group.retain(|entry| !ranked.iter().any(|it| it.accounts_for(entry))));
         groups.retain(|group| !group.is_empty());
-        let body = |layout| {
-            let findings = groups.iter().flat_map(|group| group_blocks(group, &ranked, layout));
-            fit(&findings.chain(self.change_blocks()).collect::<Vec<_>>(), space)
-        };
-        let (body, is_whole) = Some(body(Layout::Block)).filter(|it| it.1).unwrap_or_else(|| body(Layout::OneLine));
-        let omitted = if is_whole { "every finding" } else { "the omitted details" };
-        footer.push(format!("--verbose shows {omitted}, the measurements and {assumptions}."));
-        lines.extend([body, footer, vec![String::new()], summary].concat());
+        let blocks = groups.iter().flat_map(|group| group_blocks(group, &ranked)).chain(self.change_blocks());
+        let blocks = Vec::from_iter(blocks.map(|(priority, block)| (priority, self.wrapped(block))));
+        lines.extend(fit(&blocks, MAX_LINES.saturating_sub(lines.len() + footer.len())));
+        lines.extend(footer);
         join(lines)
     }
 
     /// Only the findings, and what was not tested. Control characters are not escaped.
     pub fn to_quiet_text(&self) -> String {
-        self.findings_text() + &join(self.untested_notes())
+        self.findings_text(Layout::WithoutYaml) + &self.paragraphs(self.untested_notes())
     }
 
     /// The most harmful finding comes first, and each cause appears once.
-    fn findings_text(&self) -> String {
+    fn findings_text(&self, layout: Layout) -> String {
         let mut text = String::new();
         for part in partition(&self.ranked(), Entry::has_cause_of) {
             let others =
                 part[1..].iter().map(|it| format!("  same cause: {} ({}:{})", it.finding.service, it.file, it.line));
-            text += &format!("{}\n{}{}\n", part[0].headline(), part[0].details(), join(others));
+            text +=
+                &self.paragraphs([part[0].headline()].into_iter().chain(part[0].detail_lines(layout)).chain(others));
+            text.push('\n');
         }
         text
     }
@@ -299,11 +367,11 @@ impl Report<'_> {
     /// The full report. Control characters are not escaped.
     pub fn to_text(&self) -> String {
         let mut text = join(self.opening_lines()) + "\n";
-        text += &self.findings_text();
-        text.extend(self.revealed_note().map(|note| note + "\n\n"));
+        text += &self.findings_text(Layout::Full);
+        text.extend(self.revealed_note().map(|note| self.paragraphs([note]) + "\n"));
         let mut section = |title: &str, lines: Vec<String>| {
             if !lines.is_empty() {
-                text += &format!("{title}\n{}\n", join(lines.iter().map(|line| format!("  {line}"))));
+                text += &format!("{title}\n{}\n", self.paragraphs(lines.iter().map(|line| format!("  {line}"))));
             }
         };
         let change = |(service, effect): (&String, &String)| {

@@ -67,6 +67,18 @@ impl Proxy {
         matches!(&self.kind, Kind::Traefik(traefik) if traefik.settings.docker.is_some())
     }
 
+    /// Whether every router that the local tasks give it is modelled. Those of a custom default rule are not.
+    pub fn knows_routers_of_tasks(&self) -> bool {
+        let Kind::Traefik(Traefik { settings, .. }) = &self.kind else { return false };
+        settings.reads_each_container && settings.docker.as_ref().is_some_and(|docker| !docker.has("defaultrule"))
+    }
+
+    /// Whether a placeholder answers for a service of the swarm, because its containers have no port label.
+    pub fn lacks_port_of(&self, service: &str) -> bool {
+        let Kind::Traefik(Traefik { routing, .. }) = &self.kind else { return false };
+        routing.without_port.iter().filter_map(|name| routing.owners.get(name)).any(|owner| owner == service)
+    }
+
     /// When that provider lists the containers again after one of them has changed, unless it is about to anyway.
     pub fn refresh_time(&self, now: Time) -> Option<Time> {
         let Kind::Traefik(traefik) = &self.kind else { return None };
@@ -315,6 +327,10 @@ impl Traefik {
             internal if internal.ends_with("@internal") => return Decision::Placeholder,
             foreign if foreign.contains('@') => {
                 report.assumptions.push(t!(proxy_external_backend, proxy = "Traefik", name = foreign));
+                return Decision::Placeholder;
+            }
+            own if self.routing.without_port.contains(own) => {
+                report.assumptions.push(t!(proxy_no_port_label, router = router.name));
                 return Decision::Placeholder;
             }
             _ => {}

@@ -1,6 +1,6 @@
 //! The definition of lost data: the database that clients reach is no longer the one that they reached before.
 //!
-//! `why`, the event log and the summary of a run read this history. It has no effect on the run.
+//! `why`, the drill, trials, the event log and the summary of a run read this history. It has no effect on the run.
 
 use super::Host;
 use crate::engine::Time;
@@ -29,6 +29,21 @@ pub(crate) struct History {
     pub latest: Arc<Opening>,
     /// How often it has got another one since it last had the expected one.
     pub losses: usize,
+}
+
+/// What has become of the database that clients expect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Loss {
+    /// It ended with its task.
+    Gone,
+    /// A named volume or a folder of a host still has it.
+    LeftBehind,
+}
+
+impl History {
+    pub(crate) fn loss(&self) -> Loss {
+        if self.expected.database.source.is_some() { Loss::LeftBehind } else { Loss::Gone }
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -63,6 +78,17 @@ impl Opening {
 impl Databases {
     pub(crate) fn of(&self, task: &Task) -> Option<&History> {
         self.replicas.get(&replica(task))
+    }
+
+    /// The database that a task's replica had last changed to before a time.
+    pub(crate) fn changed_before(&self, task: &Task, time: Time) -> Option<&Arc<Opening>> {
+        let openings = self.changes.values().map(|history| &history.latest);
+        openings.filter(|it| it.at < time && replica(&it.task) == replica(task)).max_by_key(|it| it.at)
+    }
+
+    /// The history at the start of each task that has lost its data since a time.
+    pub(crate) fn losses_since(&self, time: Time) -> impl Iterator<Item = &History> {
+        self.changes.values().filter(move |history| history.losses > 0 && history.latest.at >= time)
     }
 
     pub(super) fn record(&mut self, host: &Host, task: Arc<Task>, database: OpenDatabase, at: Time) {

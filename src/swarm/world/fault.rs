@@ -280,6 +280,7 @@ impl World {
             Fault::StopHost(host) => {
                 // A shutdown stops the daemon first, which stops its containers by signal or SIGKILL. The host powers
                 // off immediately; waiting for the slowest container is not modelled.
+                self.note_shutdown_races(host);
                 self.stop_daemon(host, DaemonState::Off);
                 let (stopping, env) = self.host_mut(host);
                 stopping.engine_do(env, |engine, cx, out| engine.end_leftovers(cx, out));
@@ -293,6 +294,7 @@ impl World {
                 self.end_daemon(host, DaemonState::Killed);
             }
             Fault::StopDaemon(host) => {
+                self.note_shutdown_races(host);
                 self.stop_daemon(host, DaemonState::Stopped);
                 self.host_mut(host).0.engine.condemn_tasks();
             }
@@ -363,6 +365,12 @@ impl World {
                 }
                 Arc::make_mut(&mut self.env.catalogue).add(&reference, Arc::unwrap_or_clone(behaviour));
             }
+        }
+    }
+
+    fn note_shutdown_races(&mut self, host: HostId) {
+        for race in self.host(host).engine.shutdown_races() {
+            self.env.assume(race);
         }
     }
 

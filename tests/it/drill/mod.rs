@@ -3,7 +3,9 @@
 mod data;
 mod errors;
 mod facts;
+mod grid;
 mod images;
+mod pins;
 mod records;
 mod releases;
 mod results;

@@ -37,13 +37,13 @@ mssql/server /var/opt/mssql
 minio/minio /export server /export
 rabbitmq /var/lib/rabbitmq
 nats /data -js -sd /data
-eclipse-mosquitto ?/mosquitto/data
+eclipse-mosquitto /mosquitto/data
 apache/kafka ?/var/lib/kafka/data
 bitnami/kafka /bitnami
 confluentinc/cp-kafka /var/lib/kafka/data
-zookeeper ?/data
-consul ?/consul/data
-hashicorp/consul ?/consul/data
+zookeeper /data
+consul /consul/data
+hashicorp/consul /consul/data
 hashicorp/vault ?/vault/file
 coreos/etcd /etcd-data etcd --data-dir=/etcd-data
 prom/prometheus /prometheus

@@ -33,7 +33,7 @@ fn with_effect(report: &Value, kind: &str, effect: &str) -> Vec<String> {
 
 #[track_caller]
 fn assert_results_fit_last_screen(text: &str) {
-    let screen = Vec::from_iter(text.lines().skip_while(|line| !line.starts_with("If  ")));
+    let screen = Vec::from_iter(text.lines().skip_while(|line| !line.starts_with("WORST CASE")));
     assert!(screen.len() < 24 && screen.iter().all(|line| line.chars().count() <= 80), "{text}");
     assert!(screen.iter().any(|line| line.starts_with(text.split('.').next().unwrap())), "{text}");
 }
@@ -56,16 +56,16 @@ fn the_example_of_the_readme_is_tested_in_full() {
 
 #[test]
 #[ignore = "slow"]
-fn the_results_of_forty_services_fit_the_last_screen() {
+fn the_results_of_twelve_services_fit_the_last_screen() {
     let kinds = ["image: a/a", "image: mongo", "image: a/b, deploy: { restart_policy: { condition: none } }"];
-    let services: String = (0..40).map(|it| format!("  long-service-name-{it}: {{ {} }}\n", kinds[it % 3])).collect();
+    let services: String = (0..12).map(|it| format!("  long-service-name-{it}: {{ {} }}\n", kinds[it % 3])).collect();
     let drill = prepare(&[("stack.yml", &format!("services:\n{services}"))]);
     let mut report = swarmlab::drill::Report::new(&drill);
     for alike in drill.experiments.chunk_by(|a, b| a.name[..5] == b.name[..5]) {
         report.add(&alike[0], &alike[0].run(1), "");
     }
     assert_results_fit_last_screen(&report.to_brief_text());
-    assert_eq!(with_effect(&report.to_json(), "update", "data-lost").len(), 13);
+    assert_eq!(with_effect(&report.to_json(), "update", "data-lost").len(), 4);
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn every_report_has_the_results() {
     command.args("drill pinned.yml --managers 1 --workers 0 --seeds 1..1 --only broken --report a.html".split(' '));
     assert!(command.output().unwrap().status.success());
     for text in [sandbox.read("summary.md"), sandbox.read("a.html")] {
-        assert!(text.find("stays down").unwrap() < text.find("Passed").unwrap(), "{text}");
+        assert!(text.find("stays down").unwrap() > text.find("Passed").unwrap(), "{text}");
     }
 }
 

@@ -24,9 +24,9 @@ fn the_gate_fails_on_the_chosen_impacts_and_the_report_folds_the_others() {
     }
     let (folded, shown) = (drill(SINGLE, "--fail-on data,outage"), drill(SINGLE, "--fail-on hardening"));
     assert_eq!((folded.status, shown.status), (Some(0), Some(1)));
-    let lines: Vec<&str> = folded.stdout.lines().filter(|line| line.contains("update-downtime")).collect();
-    assert!(lines.len() == 1 && lines[0].contains("no-rollback"), "{}", folded.stdout);
-    assert!(shown.stdout.contains("order: start-first") && !folded.stdout.contains("start-first"));
+    let lines: Vec<&str> = folded.stdout.lines().filter(|line| line.contains("interrupts web")).collect();
+    assert!(lines.len() == 1 && lines[0].contains("not rolled back"), "{}", folded.stdout);
+    assert!(shown.stdout.contains("start-first") && !folded.stdout.contains("start-first"));
     let report: Value = drill(LOSES_DATA, "--json -").stdout.parse().unwrap();
     assert_eq!(finding(&report, "db", "data-not-persisted")["impact"], "data");
 }

@@ -24,13 +24,15 @@ export function ReportView({ result: { report, json, patch }, onFix, ...actions 
   const tone = !report.passed ? "failure" : report.groups.length || report.caveats.length ? "hint" : "success";
   return (
     <>
-      <Results grid={report.grid} />
       <div class={`callout ${tone}`} role="status" lang="en">
         <h2 id="verdict">
           <Icon name={tone === "success" ? "check" : "alert"} />
           {report.verdict}
         </h2>
         {report.meaning && <p>{report.meaning}</p>}
+      </div>
+      <Results grid={report.grid} />
+      <div class="drill-caveats" lang="en">
         {[report.scope, ...report.caveats].map((text) => (
           <p key={text}>
             <Prose text={text} />
@@ -48,6 +50,7 @@ export function ReportView({ result: { report, json, patch }, onFix, ...actions 
           <pre>{prerequisites.join("\n")}</pre>
         </div>
       )}
+      {patch && <p lang="en">{report.effects.join(" ")}</p>}
       {report.groups.map(({ id, level, impact, summary, parts }) => (
         <article key={id} class="finding-group">
           <h3>

@@ -2,23 +2,15 @@
 
 import type { Grid } from "../generated";
 
-function transposed({ columns, rows }: Grid): Grid {
-  return {
-    columns: rows.map(([name]) => name),
-    rows: columns.map((name, index) => [name, rows.flatMap(([, cells]) => cells[index] ?? [])]),
-  };
-}
-
-export function Results({ grid }: { grid: Grid }) {
-  // The report is narrow, so the longer side runs down.
-  const { columns, rows } = grid.rows.length < grid.columns.length ? transposed(grid) : grid;
+export function Results({ grid: { columns, rows, notes } }: { grid: Grid }) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll it
     <section class="drill-results" lang="en" aria-labelledby="results" tabIndex={0}>
       <table>
-        <caption id="results">Worst result for each service if...</caption>
         <tr>
-          <td />
+          <th id="results" scope="col">
+            Worst case
+          </th>
           {columns.map((name) => (
             <th key={name} scope="col">
               {name}
@@ -30,12 +22,15 @@ export function Results({ grid }: { grid: Grid }) {
             <th scope="row">{name}</th>
             {cells.map(({ tone, lines }, index) => (
               <td key={index} data-tone={tone}>
-                {lines.join("; ")}
+                {lines.join(", ")}
               </td>
             ))}
           </tr>
         ))}
       </table>
+      {notes.map((note) => (
+        <p key={note}>{note}</p>
+      ))}
     </section>
   );
 }

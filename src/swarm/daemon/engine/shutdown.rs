@@ -3,9 +3,10 @@
 //! Source: swarmkit `node/node.go`, whose `Stop` makes the agent remove the containers of all its tasks.
 
 use super::{Container, ContainerState, Engine, EngineContext, EngineOutbox, PendingOperation, exit_outcome};
+use crate::i18n::{Text, t};
 use crate::swarm::agent::Outcome;
 use crate::swarm::daemon::volumes::is_anonymous_name;
-use crate::swarm::object::{ContainerId, Task, TaskKey};
+use crate::swarm::object::{ContainerId, RestartCondition, Task, TaskKey};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -24,6 +25,19 @@ impl Engine {
             self.condemned_volumes = self.anonymous_task_volumes();
             self.remove_condemned_volumes();
         }
+    }
+
+    /// What a shutdown would decide in one way here, and by a race on Docker. See docs/fidelity.md.
+    pub(crate) fn shutdown_races(&self) -> Vec<Text> {
+        let mut races = Vec::new();
+        if !self.anonymous_task_volumes().is_empty() {
+            races.push(t!(shutdown_race_volumes));
+        }
+        let mut tasks = self.containers.values().filter(|container| container.runs()).filter_map(Container::task);
+        if tasks.any(|task| task.spec.restart.condition == RestartCondition::OnFailure) {
+            races.push(t!(shutdown_race_on_failure));
+        }
+        races
     }
 
     /// The anonymous volumes that only the containers of tasks mount.

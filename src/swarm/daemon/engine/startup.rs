@@ -5,6 +5,7 @@ use super::{Container, Engine, EngineContext, EngineOutbox};
 use crate::i18n::t;
 use crate::shell::{NOT_FOUND, absolute};
 use crate::swarm::daemon::exec::programs::basename;
+use crate::swarm::daemon::image::facts::command;
 use crate::swarm::daemon::image::facts::data::Settings;
 use crate::swarm::daemon::image::facts::is_listed;
 use crate::swarm::daemon::image::record::{Mistake, OldFolder, Record};
@@ -78,7 +79,8 @@ impl Engine {
         if self.rules.clients_need_database {
             self.configure_connections(id, server, &settings);
         }
-        self.claim_data(id, server, &settings, cx, out)
+        let words = command::words(argv.iter().map(String::as_str));
+        self.claim_data(id, server, &Settings { words, ..settings }, cx, out)
     }
 
     pub(super) fn refuse(

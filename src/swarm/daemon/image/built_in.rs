@@ -70,8 +70,10 @@ pub(super) fn contents(name: &str, tag: &str, rules: Rules) -> Option<Contents> 
     if let Some(volume) = keys.get("volumes").and_then(|volumes| volumes.as_array()?.last()).cloned() {
         keys.entry("data_folder").or_insert(volume);
     }
-    for earlier in FILE["model_1_8"].as_array().into_iter().flatten() {
-        if !rules.images_inherit && facts::is_listed(name, text(earlier, "images")) {
+    let models = [("model_1_9", rules.images_match_dockerfiles), ("model_1_8", rules.images_inherit)];
+    let replayed = models.into_iter().filter(|(_, is_later)| !is_later);
+    for earlier in replayed.filter_map(|(model, _)| FILE[model].as_array()).flatten() {
+        if facts::is_listed(name, text(earlier, "images")) {
             keys.retain(|key, _| !facts::is_listed(key, text(earlier, "lacks")));
             keys.extend(earlier.get("has").and_then(Value::as_table).cloned().unwrap_or_default());
         }

@@ -115,7 +115,7 @@ impl Contents {
         static UNKNOWN: LazyLock<Arc<Contents>> = LazyLock::new(|| Arc::new(Contents::default().for_tag("")));
         thread_local! {
             // Lets thousands of containers share one copy.
-            static CACHES: [Memo<String, Arc<Contents>>; 4] = const { [const { Memo::new() }; 4] };
+            static CACHES: [Memo<String, Arc<Contents>>; 6] = const { [const { Memo::new() }; 6] };
         }
         let name = familiar(without_registry(without_digest(reference)));
         if !built_in::repositories().contains_key(repository(name)) {
@@ -133,7 +133,8 @@ impl Contents {
             }
             Arc::new(contents)
         };
-        CACHES.with(|caches| caches[usize::from(redefined) + 2 * usize::from(rules.images_inherit)].get(name, resolve))
+        let model = usize::from(rules.images_inherit) + usize::from(rules.images_match_dockerfiles);
+        CACHES.with(|caches| caches[usize::from(redefined) + 2 * model].get(name, resolve))
     }
 
     /// Whether it is, or was built from, an image of the built-in catalogue.

@@ -12,7 +12,7 @@ use crate::swarm::api::Labels;
 use crate::swarm::object::{Attachment, Service, Task, TaskState};
 use crate::swarm::store::State;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
 const ROUTER_FIELDS: &str = "entrypoints middlewares observability parentrefs priority rule rulesyntax service tls";
@@ -34,6 +34,8 @@ pub(super) struct Routing {
     pub owners: BTreeMap<String, String>,
     /// Why a Traefik service's addresses may be unreachable.
     pub warnings: BTreeMap<String, Text>,
+    /// The Traefik services without a port label. The image would decide their port, which is not modelled.
+    pub without_port: BTreeSet<String>,
     /// What Traefik logs about the labels.
     pub errors: Vec<String>,
 }
@@ -75,6 +77,11 @@ struct Discovery<'a> {
     store: &'a State,
     /// All that the Docker provider sees.
     local: &'a [&'a Task],
+    /// The one whose labels are being read, if each is read by itself.
+    container: Option<&'a Task>,
+    /// The middlewares and the services that two containers define differently.
+    conflicting_middlewares: BTreeSet<String>,
+    conflicting_services: BTreeSet<String>,
     settings: &'a Settings,
     provider: &'a Options,
     random: Key,
@@ -95,7 +102,20 @@ pub(super) fn discover(
     report: &mut Report,
 ) -> (Routing, BTreeMap<String, Pool>) {
     let (routing, pools) = Default::default();
-    let mut discovery = Discovery { store, local, settings, provider, random, draws: 0, report, routing, pools };
+    let mut discovery = Discovery {
+        store,
+        local,
+        container: None,
+        conflicting_middlewares: BTreeSet::new(),
+        conflicting_services: BTreeSet::new(),
+        settings,
+        provider,
+        random,
+        draws: 0,
+        report,
+        routing,
+        pools,
+    };
     for service in store.services.values() {
         if settings.docker.is_some() {
             discovery.add_containers(service);
@@ -109,6 +129,8 @@ pub(super) fn discover(
             discovery.add_routers(service, &misplaced, Some(t!(proxy_container_labels, service = name)));
         }
     }
+    discovery.routing.middlewares.retain(|name, _| !discovery.conflicting_middlewares.contains(name));
+    discovery.routing.services.retain(|name, _| !discovery.conflicting_services.contains(name));
     discovery.check_references();
     discovery.routing.routers.sort_by_key(|router| Reverse(router.priority));
     (discovery.routing, discovery.pools)
@@ -117,6 +139,16 @@ pub(super) fn discover(
 fn runs_traefik(service: &Service) -> bool {
     let name = service.spec.task.image.rsplit('/').next().unwrap_or_default();
     name.split([':', '@']).next() == Some("traefik")
+}
+
+fn container_labels<'a>(service: &'a Service, container: Option<&'a Task>) -> &'a Labels {
+    &container.map_or(&service.spec.task.api, |task| &task.spec.api).container_spec.labels
+}
+
+/// Whether two load balancers differ in more than their servers, which Traefik merges.
+fn are_in_conflict(one: &Options, other: &Options) -> bool {
+    let mut names = one.names().into_iter().chain(other.names()).filter(|name| *name != "server");
+    names.any(|name| one.get(name) != other.get(name) || one.section(name) != other.section(name))
 }
 
 fn traefik_labels(labels: &Labels) -> Options {
@@ -166,15 +198,41 @@ impl Discovery<'_> {
         error.into()
     }
 
-    /// Adds the routers in a service's container labels. Without a port label, the image would decide, which is not modelled.
+    /// Adds the routers in the labels of a service's local containers. Without any, its own labels say what is missing.
     fn add_containers(&mut self, service: &Service) {
-        let labels = traefik_labels(&service.spec.task.api.container_spec.labels);
+        let own = Vec::from_iter(self.local.iter().copied().filter(|task| task.service_id == service.id));
+        if own.is_empty() || !self.settings.reads_each_container {
+            return self.add_container(service, !own.is_empty());
+        }
+        for task in own {
+            self.container = Some(task);
+            self.add_container(service, true);
+        }
+        self.container = None;
+    }
+
+    fn add_container(&mut self, service: &Service, runs: bool) {
+        let labels = traefik_labels(container_labels(service, self.container));
         let has_ports = balancers(service.name(), &labels).values().all(|options| options.has("server"));
-        if labels.has("http.routers") && has_ports {
+        if labels.has("http.routers") && (has_ports || self.settings.reads_each_container) {
             let problem = self.add_backends(service, &labels).err();
             self.add_routers(service, &labels, problem);
-        } else if self.local.iter().any(|task| task.service_id == service.id) {
-            self.routing.middlewares.extend(labels.sections("http.middlewares"));
+        } else if runs {
+            self.add_middlewares(&labels);
+        }
+    }
+
+    /// The name from which Traefik derives its defaults. Each container has its own, so replicas then conflict.
+    fn default_name(&self, service: &Service) -> String {
+        self.container.map_or_else(|| service.name().to_string(), |task| format!("{}.{}", task.name(), task.id))
+    }
+
+    fn add_middlewares(&mut self, labels: &Options) {
+        for (name, options) in labels.sections("http.middlewares") {
+            if self.container.is_some() && self.routing.middlewares.get(&name).is_some_and(|old| *old != options) {
+                self.conflicting_middlewares.insert(name.clone());
+            }
+            self.routing.middlewares.insert(name, options);
         }
     }
 
@@ -187,7 +245,7 @@ impl Discovery<'_> {
         let constraints = self.provider.get("constraints");
         let rule = constraints.and_then(|text| Rule::parse(text).ok());
         let is_local = self.settings.docker.is_some();
-        let all_labels = if is_local { &service.spec.task.api.container_spec.labels } else { &service.spec.api.labels };
+        let all_labels = if is_local { container_labels(service, self.container) } else { &service.spec.api.labels };
         if rule.is_some_and(|rule| rule.matches_labels(all_labels) == Some(false)) {
             return Err(t!(proxy_constrained, service = name, constraints = constraints.unwrap_or_default()));
         }
@@ -213,11 +271,13 @@ impl Discovery<'_> {
             return Err(self.error(name, format!("field not found, node: {field}")));
         }
         let mut servers = Vec::new();
-        for (balancer, options) in balancers(name, labels) {
+        for (balancer, options) in balancers(&self.default_name(service), labels) {
             let port = options.get("server.port").and_then(|port| port.parse().ok());
             let mut server = Server::new(options.get("server.url").unwrap_or(name), port.unwrap_or_default());
             server.external = options.has("server.url");
-            if port.is_none() && !server.external {
+            if is_local && !options.has("server.port") && !server.external && self.container.is_some() {
+                self.routing.without_port.insert(balancer.clone());
+            } else if port.is_none() && !server.external {
                 return Err(self.error(name, format!("service \"{balancer}\" error: port is missing")));
             }
             if !server.external {
@@ -237,9 +297,14 @@ impl Discovery<'_> {
             }
             self.pools.entry(balancer.clone()).or_default().servers.push(server);
             self.routing.owners.insert(balancer.clone(), name.to_string());
+            if self.container.is_some()
+                && self.routing.services.get(&balancer).is_some_and(|old| are_in_conflict(old, &options))
+            {
+                self.conflicting_services.insert(balancer.clone());
+            }
             self.routing.services.insert(balancer, options);
         }
-        self.routing.middlewares.extend(labels.sections("http.middlewares"));
+        self.add_middlewares(labels);
         Ok(())
     }
 
@@ -252,7 +317,10 @@ impl Discovery<'_> {
             tasks.filter(|task| task.desired == TaskState::Running && task.status.state == TaskState::Running);
         let endpoints: Vec<&[Attachment]> = match labels.flag("swarm.lbswarm").or(labels.flag("docker.lbswarm")) {
             _ if self.settings.docker.is_some() => {
-                self.local.iter().filter(|task| task.service_id == service.id).map(|task| &task.networks[..]).collect()
+                let own = self.local.iter().filter(|task| task.service_id == service.id);
+                own.filter(|task| self.container.is_none_or(|only| only.id == task.id))
+                    .map(|task| &task.networks[..])
+                    .collect()
             }
             Some(true) => vec![&service.endpoint.vips],
             _ => running.map(|task| &task.networks[..]).collect(),
@@ -274,7 +342,7 @@ impl Discovery<'_> {
     fn add_routers(&mut self, service: &Service, labels: &Options, problem: Option<Text>) {
         let origin = &**service.name();
         let expects_clients = self.expects_clients(service, labels, problem.as_ref());
-        let (mut routers, services) = (labels.sections("http.routers"), balancers(origin, labels));
+        let (mut routers, services) = (labels.sections("http.routers"), balancers(&self.default_name(service), labels));
         // A service without any label is not meant for Traefik, unless it is exposed by default.
         let is_unrelated = problem.is_some() && labels.names().is_empty();
         if routers.is_empty() && services.len() == 1 && !is_only_tcp_or_udp(labels) && !is_unrelated {
@@ -299,6 +367,10 @@ impl Discovery<'_> {
             let problem = problem.clone().or_else(|| error.map(|error| self.error(origin, error)));
             let priority = options.get("priority").and_then(|text| text.parse().ok()).filter(|priority| *priority != 0);
             let (priority, origin) = (priority.unwrap_or(text.len() as i64), origin.to_owned());
+            let mut namesakes = self.routing.routers.iter().filter(|old| old.name == name && old.origin == origin);
+            if namesakes.any(|old| old.options == options && old.service == service && old.problem == problem) {
+                continue;
+            }
             self.routing.routers.push(Router {
                 name,
                 origin,

@@ -172,6 +172,8 @@ pub(super) struct Settings {
     pub swarm: Option<Options>,
     /// Those of the Docker provider, if it is enabled instead and uses a local socket.
     pub docker: Option<Options>,
+    /// That provider is in use, and takes the labels from each container instead of its service.
+    pub reads_each_container: bool,
     /// The providers that are not modelled, and that may define routers.
     pub other_providers: Vec<String>,
 }
@@ -229,7 +231,16 @@ impl Settings {
             name => providers.has(name),
         };
         let other_providers = providers.names().into_iter().filter(may_route).map(str::to_owned).collect();
-        Ok(Self { entry_points: entry_points(&options), options, major, swarm, docker, other_providers })
+        let reads_each_container = watches && rules.traefik_reads_each_container;
+        Ok(Self {
+            entry_points: entry_points(&options),
+            reads_each_container,
+            options,
+            major,
+            swarm,
+            docker,
+            other_providers,
+        })
     }
 
     /// The options of the provider that is modelled.

@@ -219,7 +219,10 @@ fn obstacle(copy: &World, outcome: &Outcome) -> Option<Obstacle> {
         let is_assumed = copy.env.assumptions.iter().any(|text| {
             matches!(
                 text,
-                Text::Message("proxy_external_backend" | "proxy_provider_assumed" | "proxy_value_assumed", _)
+                Text::Message(
+                    "proxy_external_backend" | "proxy_no_port_label" | "proxy_provider_assumed" | "proxy_value_assumed",
+                    _
+                )
             )
         });
         if is_assumed {

@@ -153,7 +153,9 @@ impl World {
         let (files, network) = (ProxyFiles::of(&engine.containers[&at.container], &engine.paths), self.network_of(at));
         let is_labelled =
             |other: &Container| other.runs() && other.labels().keys().any(|key| key.starts_with("traefik."));
-        let has_labelled_containers = &|| engine.containers.values().any(is_labelled);
+        let knows_tasks = proxy.knows_routers_of_tasks();
+        let has_labelled_containers =
+            &|| engine.containers.values().filter(|it| !knows_tasks || it.task().is_none()).any(is_labelled);
         let mut cx = Context { files: &files, network: &network, has_labelled_containers, report: Report::default() };
         let result = decide(Arc::make_mut(&mut proxy), &mut cx);
         let mut report = cx.report;
@@ -234,11 +236,14 @@ impl World {
         }
     }
 
-    /// The load that sent a request, if that has reached a proxy that has backends.
+    /// The load that sent a request, if that has reached a proxy that has backends, or may have.
     fn load_at_proxy(&self, number: u64) -> Option<u32> {
         let RequestOrigin::Load(load) = self.env.asking.open.get(&number)?.origin else { return None };
         let (at, ..) = self.working(number)?;
-        (!self.running_container(at)?.proxy_routes().is_empty()).then_some(load)
+        let container = self.running_container(at)?;
+        let may_route =
+            container.proxy().is_some_and(|it| it.has_other_provider("docker") || it.has_other_provider("file"));
+        (may_route || !container.proxy_routes().is_empty()).then_some(load)
     }
 
     /// Whether the lab knows what is behind an address that nginx is configured with.

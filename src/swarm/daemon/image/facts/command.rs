@@ -13,6 +13,58 @@ pub(crate) enum Runs {
     Unknown,
 }
 
+/// The words of a command, with any script split into its own. A value keeps its spaces, and an empty one stays.
+pub(crate) fn words<'a>(arguments: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+    let mut words = Vec::new();
+    add_words(&mut words, arguments.into_iter().map(String::from).collect(), MAX_NESTING);
+    words
+}
+
+/// Maximum depth of scripts inside scripts.
+const MAX_NESTING: u8 = 3;
+
+fn add_words(words: &mut Vec<String>, arguments: Vec<String>, depth: u8) {
+    for argument in arguments {
+        if depth > 0 && is_script(words.last().map_or("", String::as_str), &argument) {
+            add_words(words, split_script(&argument), depth - 1);
+        } else {
+            words.push(argument);
+        }
+    }
+}
+
+/// Whether an argument has several words, and is not the value of an option. Redis takes `--save 60 1` as one argument too.
+fn is_script(previous: &str, argument: &str) -> bool {
+    let Some((first, _)) = argument.split_once([' ', '\t', '\n', ';']) else { return false };
+    match previous.strip_prefix('-') {
+        Some(letters) if !letters.starts_with('-') && letters.contains('c') => true,
+        _ if first.starts_with('-') => !first.contains('='),
+        Some(name) => name == "-" || name.contains('='),
+        None => true,
+    }
+}
+
+/// Splits at blanks and operators, and removes quotes. Unlike the shell's parser, it accepts any text, and expands nothing.
+fn split_script(script: &str) -> Vec<String> {
+    let mut words = Vec::new();
+    let mut word: Option<String> = None;
+    let mut quote = None;
+    let lines = script.split_inclusive('\n').filter(|line| !line.trim_start().starts_with('#'));
+    for letter in String::from_iter(lines).replace("\\\n", "").chars() {
+        match (quote, letter) {
+            (Some(open), _) if letter == open => quote = None,
+            (None, '\'' | '"') => {
+                quote = Some(letter);
+                word.get_or_insert_default();
+            }
+            (None, ' ' | '\t' | '\n' | ';' | '&' | '|' | '(' | ')') => words.extend(word.take()),
+            _ => word.get_or_insert_default().push(letter),
+        }
+    }
+    words.extend(word);
+    words
+}
+
 fn is_entrypoint_script(word: &str) -> bool {
     word.ends_with("entrypoint.sh")
 }

@@ -1,6 +1,6 @@
 //! Whether an image runs a data store, and where it keeps its data.
 
-use super::{Fact, Source, has_word, is_listed};
+use super::{Fact, Source, command, has_word, is_listed};
 use crate::i18n::{Text, t};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::engine::filesystem::is_within;
@@ -68,7 +68,7 @@ fn server_name(image: &str) -> &str {
 pub(crate) struct Settings {
     /// The name by which others reach it.
     pub name: String,
-    /// The entrypoint and the command that replace the image's.
+    /// The entrypoint and the command that replace the image's, as [`command::words`] reads them.
     pub words: Vec<String>,
     pub env: Vec<String>,
     /// The container ports to which clients connect.
@@ -154,7 +154,6 @@ impl Settings {
     /// Whether the flags of Redis disable persistence.
     pub fn is_memory_only(&self) -> bool {
         let Some(flag) = self.words.iter().rposition(|word| word == "--save") else { return false };
-        // A drill splits commands into words, which drops an empty argument.
         let has_rule = self.words.get(flag + 1).is_some_and(|rule| !rule.is_empty() && !rule.starts_with("--"));
         !has_rule && !self.is_append_only()
     }
@@ -304,7 +303,7 @@ impl Container {
         Settings {
             name: service.unwrap_or(&self.name).to_owned(),
             hostname: self.task().map(|task| task.spec.api.container_spec.hostname.clone()).unwrap_or_default(),
-            words: self.program.words.to_vec(),
+            words: command::words(self.program.words.iter().map(String::as_str)),
             env: [self.contents.env.clone(), self.env()].concat(),
             ports: self.published_target_ports().collect(),
             writable: spec.mounts.iter().filter(|mount| !mount.read_only).map(|mount| mount.target.clone()).collect(),
@@ -372,7 +371,8 @@ impl Store {
 
     pub fn of(image: &str, contents: &Contents, settings: &Settings) -> Self {
         let is_append_only = settings.is_append_only();
-        let persists = is_append_only || settings.get("--save").is_some_and(|rule| rule.parse::<u32>().is_ok());
+        let persists =
+            is_append_only || settings.get("--save").is_some_and(|rule| rule.starts_with(|c: char| c.is_ascii_digit()));
         let is_cache =
             if contents.is_catalogued() { contents.record.is_cache } else { is_listed(server_name(image), CACHES) };
         let source = contents.keeps_data(image, settings).source;

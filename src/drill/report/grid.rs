@@ -1,0 +1,249 @@
+//! The results as a grid: a row for each service, and a column for each family of disruptions. Every report shows it.
+
+use super::Report;
+use super::results::{Basis, Effect, Outcome, length};
+use super::text::listed;
+use crate::drill::experiment::Kind;
+use crate::drill::fix::is_eligible;
+use crate::drill::measure::Harm;
+use crate::engine::Duration;
+use serde::Serialize;
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+/// An outage up to this long is little more than the restart of a container.
+const BRIEF_OUTAGE: Duration = Duration::from_secs(10);
+/// Follows a result that another service has caused.
+const INDUCED: &str = "*";
+const AT_RISK: &str = "may strand data";
+const WAITS: &str = "waits for node";
+const PARTIAL: &str = "partly tested";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Column {
+    Deployment,
+    NodeLost,
+    Reboot,
+    GoodRelease,
+    BadRelease,
+    Change,
+}
+
+impl Column {
+    /// A node is lost if it stays away, and reboots if it returns.
+    pub fn of(kind: Kind) -> Self {
+        match kind {
+            Kind::Deploy => Self::Deployment,
+            Kind::LeaderLoss | Kind::NodeLoss | Kind::Drain => Self::NodeLost,
+            Kind::EngineRestart | Kind::HostReboot | Kind::ClusterReboot | Kind::QuorumLoss => Self::Reboot,
+            Kind::Update => Self::GoodRelease,
+            Kind::BrokenUpdate => Self::BadRelease,
+            Kind::Change => Self::Change,
+        }
+    }
+
+    fn title(self) -> &'static str {
+        match self {
+            Self::Deployment => "Deployment",
+            Self::NodeLost => "Node lost",
+            Self::Reboot => "Nodes reboot",
+            Self::GoodRelease => "Good release",
+            Self::BadRelease => "Bad release",
+            Self::Change => "This change",
+        }
+    }
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub(super) struct Grid {
+    pub columns: Vec<&'static str>,
+    /// The service that suffers most comes first.
+    pub rows: Vec<(String, Vec<GridCell>)>,
+    /// Sentences that explain its terms, and the red cells that have no finding.
+    pub notes: Vec<String>,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub(super) struct GridCell {
+    pub tone: GridTone,
+    /// The most harmful first.
+    pub lines: Vec<String>,
+    /// The same in at most 16 characters.
+    #[serde(skip)]
+    pub short: String,
+    #[serde(skip)]
+    worst: Option<Effect>,
+}
+
+/// The least harmful first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "lowercase")]
+pub(super) enum GridTone {
+    Muted,
+    Good,
+    Brief,
+    Warn,
+    Bad,
+}
+
+impl GridTone {
+    fn of(effect: Effect) -> Self {
+        match effect {
+            Effect::Clients(Harm::SomeFail) => Self::Brief,
+            Effect::Clients(Harm::Down(outage)) if outage <= BRIEF_OUTAGE => Self::Brief,
+            Effect::Clients(Harm::Down(_)) | Effect::LacksReplicas => Self::Warn,
+            _ => Self::Bad,
+        }
+    }
+}
+
+impl GridCell {
+    fn plain(tone: GridTone, text: &str) -> Self {
+        Self { tone, lines: vec![text.into()], short: text.into(), worst: None }
+    }
+}
+
+/// Both harms of a narrow cell, if the outage lasts or a node is lost. Operators ask about those first.
+fn loss_with_outage(loss: Effect, clients: Effect, column: Column) -> Option<String> {
+    let loss = match loss {
+        Effect::DataLost => loss.words(),
+        Effect::DataLeftBehind => "stranded",
+        _ => return None,
+    };
+    match clients {
+        Effect::Clients(Harm::StaysDown) => Some(format!("{loss}, down")),
+        Effect::Clients(Harm::Down(outage)) if column == Column::NodeLost => {
+            Some(format!("{loss}, {}", length(outage)))
+        }
+        _ => None,
+    }
+}
+
+/// Sorts the most harmful row first: by its worst cell, then by its next.
+fn harm(cells: &[GridCell]) -> Reverse<Vec<(GridTone, Option<Effect>)>> {
+    let mut all = Vec::from_iter(cells.iter().map(|cell| (cell.tone, cell.worst)));
+    all.sort_by_key(|harm| Reverse(*harm));
+    Reverse(all)
+}
+
+impl Report<'_> {
+    pub(super) fn grid(&self) -> Grid {
+        let mut columns: BTreeSet<Column> = self.results.by_kind.keys().map(|kind| Column::of(*kind)).collect();
+        if columns.len() > 1 {
+            columns.remove(&Column::Deployment);
+        }
+        let mut rows = Vec::new();
+        for name in self.drill.stack.services.iter().map(|service| &service.name) {
+            rows.push((name.clone(), Vec::from_iter(columns.iter().map(|column| self.cell(name, *column)))));
+        }
+        rows.sort_by_cached_key(|(_, cells)| harm(cells));
+        let notes = self.notes(&columns, &rows);
+        Grid { columns: columns.into_iter().map(Column::title).collect(), rows, notes }
+    }
+
+    /// What happened to a service. What is wrong without any disruption is wrong in every column.
+    fn outcomes<'r>(&'r self, service: &'r str, column: Column) -> impl Iterator<Item = &'r Outcome> {
+        let kinds = self.results.by_kind.iter();
+        let own = kinds.filter(move |(kind, _)| **kind == Kind::Deploy || Column::of(**kind) == column);
+        own.flat_map(|(_, outcomes)| outcomes).filter(move |it| it.service == service || it.service.is_empty())
+    }
+
+    /// The worst that its clients got. Among equals, its own failure counts.
+    fn availability<'r>(&'r self, service: &'r str, column: Column) -> Option<&'r Outcome> {
+        let outcomes = self.outcomes(service, column).filter(|it| it.effect.is_about_clients());
+        outcomes.max_by_key(|it| (GridTone::of(it.effect), it.effect, it.cause.is_none()))
+    }
+
+    fn availability_text(&self, outcome: &Outcome, column: Column) -> String {
+        if self.results.basis(outcome, column) == Some(Basis::WaitsForNode) {
+            return WAITS.into();
+        }
+        let time = outcome.effect.outage().map(|outage| format!(" {}", length(outage))).unwrap_or_default();
+        format!("{}{time}{}", outcome.effect.words(), if outcome.cause.is_some() { INDUCED } else { "" })
+    }
+
+    fn cell(&self, service: &str, column: Column) -> GridCell {
+        let clients = self.availability(service, column);
+        let other = self.outcomes(service, column).map(|it| it.effect).filter(|it| !it.is_about_clients()).max();
+        let is_at_risk = other < Some(Effect::DataOpenTwice) && self.may_strand_data(service, column);
+        let worst = other.max(clients.map(|it| it.effect));
+        let mut lines = Vec::from_iter(other.map(|effect| effect.words().to_owned()));
+        lines.extend(is_at_risk.then(|| AT_RISK.to_owned()));
+        let mut short = None;
+        if let Some(clients) = clients {
+            let is_lasting = GridTone::of(clients.effect) == GridTone::Bad;
+            short = other.and_then(|effect| loss_with_outage(effect, clients.effect, column));
+            // A note repeats what is wrong without any disruption, so a narrow cell keeps its room for the rest.
+            let is_noted = other.is_some_and(|effect| self.results.is_permanent(service, effect)) && !is_at_risk;
+            let leads = is_noted || (is_lasting && other.is_none());
+            lines.insert(if leads { 0 } else { lines.len() }, self.availability_text(clients, column));
+        }
+        let Some(first) = lines.first() else { return self.unharmed_cell(service, column) };
+        let least = if is_at_risk { GridTone::Warn } else { GridTone::Brief };
+        let tone = worst.map_or(least, GridTone::of).max(least);
+        GridCell { tone, short: short.unwrap_or_else(|| first.clone()), lines, worst }
+    }
+
+    /// Whether a service that can leave its data behind got a new task. Where that starts is a matter of chance.
+    fn may_strand_data(&self, name: &str, column: Column) -> bool {
+        let Some(service) = self.drill.stack.services.iter().find(|it| it.name == name) else { return false };
+        let nodes = self.drill.cluster.hosts.iter().filter(|host| is_eligible(host, service)).count();
+        let is_unpinned =
+            nodes > 1 && service.has_local_data() && service.replicas() == Some(1) && !service.facts.clustered;
+        self.results.was_replaced(name, column)
+            && (is_unpinned || self.results.suffering(Effect::DataLeftBehind).any(|other| other == name))
+    }
+
+    fn unharmed_cell(&self, service: &str, column: Column) -> GridCell {
+        if !self.rows.iter().any(|row| row.service == service && Column::of(row.kind) == column) {
+            return GridCell::plain(GridTone::Muted, "not measured");
+        }
+        let is_stuck = self.entries.iter().any(|it| it.finding.service == service && it.finding.id == "update-stuck");
+        if is_stuck && column >= Column::GoodRelease {
+            return GridCell::plain(GridTone::Warn, "update stuck");
+        }
+        // The experiments that were left out may be those that hit its node.
+        let planned = self.drill.planned.iter().filter(|kind| Column::of(**kind) == column).count();
+        if self.experiments.values().filter(|kind| Column::of(**kind) == column).count() < planned {
+            return GridCell::plain(GridTone::Muted, PARTIAL);
+        }
+        GridCell::plain(GridTone::Good, "up")
+    }
+
+    fn notes(&self, columns: &BTreeSet<Column>, rows: &[(String, Vec<GridCell>)]) -> Vec<String> {
+        let mut shown = Vec::new();
+        for (service, _) in rows {
+            shown.extend(columns.iter().filter_map(|column| Some((self.availability(service, *column)?, *column))));
+        }
+        let causes = shown.iter().filter_map(|(outcome, _)| outcome.cause.as_deref());
+        let mut notes = Vec::from_iter(listed(causes).map(|names| format!("{INDUCED} Due to {names}.")));
+        let lines = Vec::from_iter(rows.iter().flat_map(|(_, cells)| cells).flat_map(|cell| &cell.lines));
+        for (term, note) in [
+            (Effect::DataLeftBehind.words(), "Stranded data stays in a volume that the new task lacks."),
+            (PARTIAL, "\"Partly tested\" was up in the experiments that you selected."),
+        ] {
+            notes.extend(lines.iter().any(|line| *line == term).then(|| note.to_owned()));
+        }
+        for effect in [Effect::DataSplit, Effect::DataOpenTwice, Effect::Misconfigured] {
+            let names = rows.iter().map(|(name, _)| name.as_str()).filter(|it| self.results.is_permanent(it, effect));
+            notes.extend(listed(names).map(|names| format!("Even without a fault: {} ({names}).", effect.words())));
+        }
+        for (basis, reason) in [
+            (Basis::WaitsForNode, "Pinned, and so meant to be down until the node returns"),
+            (Basis::ManualRollback, "Roll back by hand, as an old version may not read new data"),
+            (Basis::Unexplained, "Down without a finding, since the cause is uncertain"),
+        ] {
+            let own = shown.iter().filter(|(outcome, column)| self.results.basis(outcome, *column) == Some(basis));
+            notes.extend(listed(own.map(|(it, _)| it.service.as_str())).map(|names| format!("{reason}: {names}.")));
+        }
+        if columns.contains(&Column::NodeLost) && self.drill.cluster.managers().len() < 3 {
+            notes.push("A dead manager would end the quorum, so it is tested only until it reboots.".into());
+        }
+        let ignored = self.ignored().into_iter().map(|(entry, _)| entry.finding.service.as_str());
+        notes.extend(listed(ignored).map(|names| format!("Your file ignores findings of {names}.")));
+        notes
+    }
+}
