@@ -48,6 +48,9 @@ fn find_trial(node: &Node, commands: &str, evaluator: &mut Evaluator<'_>, copy: 
 fn search(tree: &Node, evaluator: Evaluator<'_>) -> Focus {
     let mut search = Search { evaluator, found: Vec::new(), aspects: BTreeSet::new() };
     search.visit_unmet(tree);
+    if search.found.iter().any(|subject| matches!(subject, Subject::Named(_))) {
+        search.found.retain(|subject| *subject != Subject::Nodes);
+    }
     // The whole swarm is the last resort.
     search.found.sort_by_key(|subject| *subject == Subject::Swarm);
     // A condition selects running tasks in order to ask something else about them.
@@ -61,6 +64,7 @@ fn search(tree: &Node, evaluator: Evaluator<'_>) -> Focus {
 fn aspect_of(node: &Node) -> Option<Aspect> {
     Some(match &node.kind {
         Kind::Call(Function::Query(Query::Databases), _) => Aspect::Data,
+        Kind::Call(Function::Query(Query::Inspect), _) => Aspect::Spec,
         Kind::Call(Function::Spread, _) => Aspect::Placement,
         Kind::Call(Function::Live, _) => Aspect::Count,
         Kind::Root(Root::Tasks) => Aspect::History,
@@ -69,7 +73,8 @@ fn aspect_of(node: &Node) -> Option<Aspect> {
             "exit_code" | "oom_killed" | "error" => Aspect::Exit,
             "update" | "image" | "image_name" | "files" | "env" => Aspect::Release,
             "node" => Aspect::Placement,
-            "live" | "running" | "replicas" | "desired" => Aspect::Count,
+            "live" | "running" | "replicas" => Aspect::Count,
+            "ports" | "mode" | "constraints" | "networks" => Aspect::Spec,
             "status" | "availability" | "role" | "reachability" | "up" | "daemon" => Aspect::NodeState,
             _ => return None,
         },
@@ -147,6 +152,8 @@ impl Search<'_> {
             Kind::Index(list, name) if matches!(list.kind, Kind::Root(Root::Services)) => {
                 Some(Subject::Named(self.text(name)?.to_string()))
             }
+            Kind::Call(Function::Reserved, args) => Some(Subject::Reservations(self.text(args.first()?)?)),
+            Kind::Root(Root::Nodes) => Some(Subject::Nodes),
             Kind::Call(Function::Live, args) => Some(Subject::Named(self.text(args.first()?)?.to_string())),
             _ => None,
         }

@@ -3,7 +3,7 @@
 use super::{CompletedCommand, Session, TerminalId};
 use crate::docker;
 use crate::engine::{Seed, Time, work};
-use crate::i18n::{Locale, Text};
+use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::assessment::{Assessment, Verdict};
@@ -78,18 +78,20 @@ impl Session {
         {
             return Ok(answer);
         }
-        if parse_query(arguments).0 == "request"
-            && let Some(failed) = focus.last_failure(&self.world, None)
-            && !self.has_typed_request()
-        {
+        if parse_query(arguments).0 == "request" && !self.has_typed_request(focus) {
+            let failed = focus.last_failure(&self.world, None).ok_or(Error(t!(why_no_failed_request)))?;
             return self.full_answer(here, &format!("{arguments} {}", failed.number));
         }
         self.full_answer(here, arguments)
     }
 
     /// Whether the last command was a request, which `why request` then refers to.
-    fn has_typed_request(&self) -> bool {
-        let last = self.done_since(0).last().and_then(|command| command.words.first());
+    fn has_typed_request(&self, focus: &Focus) -> bool {
+        let last = self
+            .done_since(0)
+            .last()
+            .filter(|command| focus.covers(command.started))
+            .and_then(|command| command.words.first());
         last.is_some_and(|program| matches!(program.as_str(), "open" | "curl" | "wget"))
     }
 

@@ -27,7 +27,12 @@ impl Pinned {
 
     /// Parses `policy`, `queue` and `rebalance` commands, separated by `;`.
     pub(crate) fn parse(line: &str) -> Result<Self, ShellError> {
-        let expected = |span| ShellError::new(span, "expected `policy`, `queue` or `rebalance` with an argument");
+        let expected = |span| {
+            ShellError::new(
+                span,
+                "expected `policy`, `queue` or `rebalance` with an argument, as in `policy NAME = SCORE`",
+            )
+        };
         let mut pinned = Self::default();
         for command in parse_script(line)?.commands() {
             match lab_command(command) {

@@ -30,6 +30,15 @@ test("failed trials come into view, and a click opens one", async ({ page }, inf
   await expect(page.locator(".hero-start")).toBeVisible();
   await drop(page, recording);
   await paused(page);
+  await panel(page).getByText("nano shop.yml").click();
+  await page.keyboard.press("Enter");
+  await expect(page.locator(".editor")).toBeVisible();
+  await panel(page).getByText("cat example.yml").click();
+  await expect(page.locator(".transcript").getByText("healthcheck:")).toBeInViewport();
+  await keepScreenshot(page, "example-beside-editor");
+  await click(page, "Save and close");
+  const secret = "s|PASSWORD: tiger|PASSWORD_FILE: /run/secrets/pw\\n    secrets: [pw]|";
+  await run(page, `sed -i '${secret}' shop.yml; echo 'secrets: { pw: { file: pw.txt } }' >> shop.yml`);
   await run(page, "docker stack deploy -c shop.yml shop; wait 1m");
   const first = panel(page).locator(".lesson-trials .callout").first();
   await expect(first).toBeInViewport({ ratio: 1 });
@@ -40,8 +49,10 @@ test("failed trials come into view, and a click opens one", async ({ page }, inf
   await expect(first).toBeInViewport({ ratio: 1 });
 
   const time = await page.locator(".timeline-clock").innerText();
-  await click(page, "Open trial 5");
+  await click(page, "Open trial 3");
   await shows(page, /kill w\d; wait 5m/);
+  await run(page, "why");
+  await shows(page, /shop_db/);
   await keepScreenshot(page, "open-trial");
   const slider = page.getByRole("slider");
   await slider.press("Home");
@@ -50,7 +61,7 @@ test("failed trials come into view, and a click opens one", async ({ page }, inf
   await expect(first).toBeInViewport();
   await expect(page.locator(".timeline-clock")).toHaveText(time);
 
-  await click(page, "Open trial 5");
+  await click(page, "Open trial 3");
   await click(page, "Compare");
   await expect(panel(page)).toHaveAttribute("data-phase", "task");
 });

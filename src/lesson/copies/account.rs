@@ -53,7 +53,9 @@ impl Failure {
                 facts.push(t!(lesson_trial_replicas, name = &*service.name, count, earlier));
                 let reported = after.services().unwrap_or_default();
                 let is_unnoticed = reported.iter().any(|it| it.name == service.name && it.running > count);
-                facts.extend(is_unnoticed.then(|| t!(lesson_trial_unnoticed)));
+                if is_unnoticed && !facts.contains(&t!(lesson_trial_unnoticed)) {
+                    facts.push(t!(lesson_trial_unnoticed));
+                }
                 facts.extend(has_abandoned_slots(after, &service.name).then(|| t!(lesson_trial_not_replaced)));
             }
             let problems = task_problems(&self.origin, copy, &service.name);
@@ -65,6 +67,7 @@ impl Failure {
         if has_failed_task && self.commands.contains(&format!("{key}={value}")) {
             facts.push(t!(lesson_trial_race, label = key));
         }
+        facts.dedup();
         facts
     }
 }

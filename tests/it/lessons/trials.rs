@@ -1,7 +1,7 @@
 //! A student sees what a failed trial did, and an instructor gets each trial's result.
 
 use crate::support::sandbox::Sandbox;
-use crate::support::{root, sample};
+use crate::support::{compiled, root, sample};
 use serde_json::{Value, json};
 
 fn cases(name: &str) -> Sandbox {
@@ -36,7 +36,7 @@ fn a_failed_trial_names_its_commands_and_the_tasks_that_suffered() {
         ("wrong-health-port.yml", vec!["rolled back", "shop/app:2.0", "curl: (7)"]),
     ];
     for (file, facts) in weak {
-        let screen = deploy(&cases(file), file, "goal");
+        let screen = deploy(&cases(file), file, &String::from_iter((1..=9).map(|it| format!("goal\ntrial {it}\n"))));
         assert!(facts.iter().all(|fact| screen.contains(fact)), "{file}: {screen}");
     }
 }
@@ -173,6 +173,54 @@ fn mutations() -> Vec<String> {
         }
     }
     files
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_failed_trial_opens_at_its_harm_and_why_names_who_suffered() {
+    let mut mistakes = Vec::new();
+    let mut opened = 0;
+    let questions = String::from_iter((2..=9).map(|it| format!("trial {it}\nwhy\n")));
+    for (index, file) in sample(mutations().into_iter().enumerate().skip(8), 100) {
+        let sandbox = cases(&format!("harm-{index}"));
+        sandbox.write("stack.yml", &file);
+        sandbox.edit("21-start.txt", "echo tiger", "docker stack rm shop; wait 30s; echo lion");
+        let screen = deploy(&sandbox, "stack.yml", &questions);
+        let pattern = compiled(r"Trial (\d): (.*?)returns to your lab\. (.*?)(Evidence:|In a challenge)");
+        for found in pattern.captures_iter(&screen) {
+            let (account, cause) = (&found[2], &found[3]);
+            println!("file {index}, trial {}: {cause}", &found[1]);
+            let expected = match &found[1] {
+                "2" if account.contains("`proxy`") => "shop_proxy",
+                "3" | "6" | "7" => "shop_db",
+                "4" | "5" => "shop_",
+                _ => "shop_app",
+            };
+            // Only the answer to a question without a subject starts with the verdicts.
+            if !cause.contains(expected) || cause.starts_with("Services:") {
+                mistakes.push(format!("file {index}: {}", &found[0]));
+            }
+            opened += 1;
+        }
+    }
+    assert!(mistakes.is_empty() && opened > 0, "{}", mistakes.join("\n\n"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_trial_traces_its_own_failure_and_not_an_earlier_loss() {
+    let sandbox = cases("period");
+    let solution = mutations().swap_remove(0);
+    sandbox.write(
+        "weak.yml",
+        &solution.replace("test: curl -f localhost", "test: [NONE]").replace("data:/var/lib/postgresql", "data:"),
+    );
+    let lines = "trial 8\nwhy\nwhy request\nssh w1 docker volume ls\necho @@\ntrial 3\nwhy";
+    let screen = deploy(&sandbox, "weak.yml", lines);
+    let (release, loss) = screen.split_once("@@").unwrap();
+    assert_eq!(release.matches("got traffic before").count(), 2, "{release}");
+    assert!(release.contains("shop_data") && !release.contains("database") && !release.contains("forces"), "{release}");
+    assert!(loss.contains("shop_db") && !loss.contains("w2"), "{loss}");
 }
 
 /// The task allows an outage while the database's node is away, and asks only `app` to survive a bad release.

@@ -253,3 +253,16 @@ fn a_trial_opens_in_the_views_and_no_input_there_reaches_the_students_lab() {
     assert_eq!(answer(&mut lab, "back")["phase"], "task");
     assert_eq!(lab.timeline().recording().to_text(), recording);
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_trial_plays_from_its_disruption_and_pauses_at_its_harm() {
+    let mut lab = with_failed_trial();
+    answer(&mut lab, "trial 1");
+    assert!(lab.speed() > 0);
+    lab.advance(std::time::Duration::from_secs(1), &|| true);
+    assert!(lab.speed() > 0);
+    lab.advance(std::time::Duration::from_secs(8), &|| true);
+    assert_eq!(lab.speed(), 0);
+    assert!(send(&mut lab, json!({ "run": "docker service ls" }))["output"].to_string().contains("0/1"));
+}

@@ -127,3 +127,50 @@ fn a_question_is_compared_without_flags() {
     assert_eq!(sandbox.ok(line, ""), sandbox.ok(&format!("{line} --policy swarm --policy binpack"), ""));
     assert_eq!(sandbox.run("compare kill-node", "").status, Some(2));
 }
+
+#[test]
+#[ignore = "slow"]
+fn the_details_of_a_task_agree_with_its_row_on_both_sides() {
+    use rand::{RngExt, SeedableRng, seq::IndexedRandom};
+    let policies = ["swarm", "binpack", "most-allocated", "least-allocated", "own = -node.tasks"];
+    for seed in 0..if full_run() { 40 } else { 3 } {
+        let mut random = rand_chacha::ChaCha8Rng::seed_from_u64(seed);
+        let mut ui = open("spread-or-pack", "en", (120, 60));
+        ui.press("i");
+        ui.enter(&format!("seek {}s", random.random_range(6..50)));
+        ui.press("esc");
+        for keys in ["= ctrl-u", "= tab ctrl-u"] {
+            ui.press(keys);
+            ui.enter(&format!("policy {}", policies.choose(&mut random).unwrap()));
+        }
+        ui.press("down ".repeat(random.random_range(1..5)).trim());
+        let rows = ui.screen();
+        ui.press("enter");
+        let details = ui.screen();
+        let task = compiled(r"A: Task (\S+)").captures(&details).expect(&details)[1].to_owned();
+        let row = compiled(&format!(r"│.{task} +(\w+) +(\w+)")).captures(&rows).expect(&rows);
+        let selected =
+            Vec::from_iter(compiled(r"(w\d) .*, selected").captures_iter(&details).map(|it| it[1].to_owned()));
+        for (index, side) in ["A", "B"].into_iter().enumerate() {
+            let state =
+                compiled(&format!(r"{side}: Task {task} is (\w+) on (\w+)")).captures(&details).expect(&details);
+            let shown = if &state[1] == "Running" { &state[2] } else { &state[1] };
+            assert_eq!((shown, &state[2]), (&row[index + 1], &*selected[index]), "{rows}{details}");
+        }
+        // Swarm's score ends with the number of tasks.
+        for node in compiled(r"% +(\d+) . \d+/(\d+) ").captures_iter(&rows) {
+            assert_eq!(node[1], node[2], "{rows}");
+        }
+    }
+}
+
+#[test]
+fn the_dialog_remembers_a_score() {
+    let mut ui = open("spread-or-pack", "en", (120, 40));
+    for line in ["policy own = -node.tasks", "policy binpack"] {
+        ui.press("= ctrl-u");
+        ui.enter(line);
+    }
+    ui.press("=");
+    assert!(ui.screen().contains("own = -node.tasks"));
+}

@@ -3,6 +3,7 @@
 mod addresses;
 mod assessment;
 mod chains;
+mod focus;
 mod harness;
 mod images;
 mod inventory;

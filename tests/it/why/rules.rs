@@ -326,6 +326,8 @@ fn every_cause_and_warning_has_a_case() {
     let asked =
         text.lines().filter_map(|line| line.strip_prefix("? ").or(line.strip_prefix("?! "))?.split(" ~ ").next());
     let mut tested: BTreeSet<&str> = asked.flat_map(|line| line.split(' ')).collect();
+    let settings = super::focus::settings();
+    tested.extend(settings.keys().map(String::as_str));
     // These have no command: one is an error, and the other stands for a request that has not ended.
     tested.extend(["never_created", "answer_no_response_yet"]);
     let folder = root().join("src/observe/why/diagnosis");

@@ -1,7 +1,7 @@
 //! Replays generated multi-fault runs with only the faults that `why` names, and checks that the symptom recurs.
 //!
 //! Symptoms are read from the cluster's state, never from the explanation. The method and results are in
-//! docs/fidelity.md.
+//! docs/internals/conformance.md.
 
 use super::harness::{WhyHarness, check};
 use super::pattern::{fact, fault, find};

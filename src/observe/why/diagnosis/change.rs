@@ -114,7 +114,7 @@ pub(super) fn data_access<'e>(cx: &Context<'_>, edit: &'e Edit) -> Option<(&'e S
     Some((new, if is_same_server || uses_mount { DataAccess::Certain } else { DataAccess::Possible }))
 }
 
-fn typed_line<'a>(cx: &Context<'a>, edit: &Edit) -> Option<&'a str> {
+pub(super) fn typed_line<'a>(cx: &Context<'a>, edit: &Edit) -> Option<&'a str> {
     let history = &cx.history;
     match history.event_at(history.command_from_event(history.records.len(), edit.request?)?) {
         TraceEvent::Command { line, .. } | TraceEvent::Typed { line, .. } => Some(line),
@@ -158,7 +158,7 @@ pub(super) fn sentence(cx: &Context<'_>, edit: &Edit) -> Option<Text> {
 }
 
 /// Names the settings that an update changed by their flags, in brackets after a space. Empty if they are unknown.
-fn settings(cx: &Context<'_>, edit: &Edit, versions: [&Service; 2]) -> String {
+pub(super) fn settings(cx: &Context<'_>, edit: &Edit, versions: [&Service; 2]) -> String {
     let [old, new] = versions.map(|service| flags::of_service(cx, &service.spec));
     let mut names = flags::changed(&old, &new);
     if names.is_empty() && !is_deploy(cx, edit) {

@@ -11,6 +11,10 @@ pub(crate) enum Subject {
     /// A service, a task or a node.
     Named(String),
     Leader,
+    /// The roles and states of the nodes as a whole.
+    Nodes,
+    /// How much of a resource is reserved.
+    Reservations(Text),
     /// The failed requests of one step, or of all.
     Requests(Option<Text>),
     /// The slow requests of one step, or of all.
@@ -38,6 +42,8 @@ pub(crate) enum Aspect {
     Placement,
     /// How many replicas run.
     Count,
+    /// Any other setting of a service.
+    Spec,
     NodeState,
 }
 

@@ -7,8 +7,8 @@ use super::finding::{Finding, Severity, message_id};
 use super::focus::{Aspect, Subject};
 use super::replicas::Replicas;
 use super::{
-    change, command, configuration, eviction, failure, image, names, obeyed, overview, placement, ports, replicas,
-    request, service, storage, subject_findings, update,
+    change, command, configuration, eviction, failure, image, link, names, node, obeyed, overview, placement, ports,
+    replicas, request, service, storage, subject_findings, update,
 };
 use crate::i18n::t;
 use crate::observe::why::subject::Subject as Object;
@@ -42,7 +42,13 @@ const SHORTAGE: &[Rule] = &[
 
 fn rules(aspect: Aspect) -> &'static [Rule] {
     match aspect {
-        Aspect::Data => &[storage::second_server, obeyed::starts_first, storage::lost_data, storage::separate_volumes],
+        Aspect::Data => &[
+            storage::second_server,
+            obeyed::starts_first,
+            storage::lost_data,
+            storage::unmounted_folder,
+            storage::separate_volumes,
+        ],
         Aspect::Exit => &[configuration::last_stop_killed, last_exit, failure::killed],
         Aspect::Release => &[
             obeyed::failure_action,
@@ -53,7 +59,7 @@ fn rules(aspect: Aspect) -> &'static [Rule] {
             obeyed::completed,
         ],
         Aspect::History => &[obeyed::concurrency, eviction::recent, last_exit, failure::killed, obeyed::replaced_tasks],
-        Aspect::Placement => &[placement::uneven, obeyed::placement, eviction::recent],
+        Aspect::Placement => &[placement::uneven, eviction::recent, obeyed::placement],
         Aspect::Count => &[
             obeyed::starts_first,
             replicas::not_stopped,
@@ -63,6 +69,7 @@ fn rules(aspect: Aspect) -> &'static [Rule] {
             placement::excluded_nodes,
             obeyed::replica_count,
         ],
+        Aspect::Spec => &[obeyed::last_edit],
         Aspect::NodeState => &[],
     }
 }
@@ -112,7 +119,11 @@ fn findings(cx: &Context<'_>, assessment: &Assessment, subject: &Subject) -> Opt
     Some(match subject {
         Subject::Named(name) => (name.clone(), of_name(cx, assessment, name)),
         Subject::Leader => ("leader".to_owned(), subject_findings(cx, assessment, &Object::Leader, "leader")),
-        Subject::Swarm | Subject::Latency(_) => (String::new(), Vec::new()),
+        Subject::Nodes => (String::new(), of_nodes(cx)),
+        Subject::Reservations(resource) => (String::new(), vec![obeyed::largest_reservation(cx, resource)?]),
+        Subject::Swarm => (String::new(), Vec::new()),
+        // A check may be stricter than the verdict, for which such a link is harmless.
+        Subject::Latency(_) => (String::new(), cx.poor_links().iter().map(|poor| link::finding(cx, poor)).collect()),
         Subject::Requests(step) => {
             let trace = cx.focus.last_failure(cx.world, step.as_deref())?;
             (format!("request {}", trace.number), of_request(cx, &trace))
@@ -121,6 +132,11 @@ fn findings(cx: &Context<'_>, assessment: &Assessment, subject: &Subject) -> Opt
         Subject::OpenPort(port) => (publisher_name(cx, *port), vec![obeyed::published_port(cx, *port)?]),
         Subject::Lookup(task, name) => (task.to_string(), vec![of_lookup(cx, task, name)?]),
     })
+}
+
+fn of_nodes(cx: &Context<'_>) -> Vec<Finding> {
+    let hosts = cx.hosts().filter(|host| cx.node_of(host).is_some() || cx.swarm.contains(host.id));
+    hosts.filter_map(|host| node::unavailable(cx, host)).chain(obeyed::last_node_edit(cx)).collect()
 }
 
 fn publisher_name(cx: &Context<'_>, port: u16) -> String {
@@ -152,6 +168,11 @@ fn of_name(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Vec<Finding
         faults.extend(change::removal(cx, |old| **old.name() == **owner));
         return faults;
     };
+    // Another slot may hold up an update, and a failing health check is only a warning.
+    let of_tasks = service::task_findings(cx, service, &|_| true).into_iter();
+    faults.extend(
+        of_tasks.filter(|finding| finding.severity <= Severity::Warning && finding.level != Some(Level::Changing)),
+    );
     faults.extend(shortage(cx, service));
     let mut findings = Vec::new();
     for aspect in &cx.focus.aspects {
@@ -162,6 +183,7 @@ fn of_name(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Vec<Finding
         findings.extend(apply(cx, service, rules(*aspect)));
     }
     findings.append(&mut faults);
+    findings.sort_by_key(|finding| finding.severity > Severity::Error && is_symptom(finding));
     findings
 }
 
@@ -211,7 +233,10 @@ fn of_lookup(cx: &Context<'_>, task: &str, name: &str) -> Option<Finding> {
     let mut running = cx.running(client);
     running.sort_by_key(|(_, container)| container.task().is_none_or(|own| own.name() != task));
     let Some((host, container)) = running.first() else { return service::reason(cx, client) };
-    names::unresolved(cx, &names::Client::of(cx, host, container), name).or_else(|| names::resolved(cx, client, name))
+    let finding = names::unresolved(cx, &names::Client::of(cx, host, container), name);
+    let finding = finding.or_else(|| names::resolved(cx, client, name))?;
+    let owner = cx.services().find(|service| names::has_name(cx, service, name));
+    Some(finding.fact(owner.and_then(|owner| obeyed::last_network_edit(cx, owner))))
 }
 
 fn last_drain(cx: &Context<'_>, service: &Service) -> Option<Finding> {

@@ -107,7 +107,7 @@ pub(super) fn delaying_heartbeats(cx: &Context<'_>, host: &Host) -> Option<Findi
     cx.followers.iter().find_map(|member| as_bad_as(cx, host.id, member.host.id, Quality::Unstable))
 }
 
-fn finding(cx: &Context<'_>, poor: &PoorLinks) -> Finding {
+pub(super) fn finding(cx: &Context<'_>, poor: &PoorLinks) -> Finding {
     let each = sentences(cx, &poor.links, |one, other| sentence(cx, one, other));
     let fault = poor.description(cx.world);
     let carries_heartbeats = match &poor.links {

@@ -72,8 +72,12 @@ pub(super) fn out_of_contact(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     cx.contact.get(host.id, || CONTACT_RULES.iter().find_map(|rule| rule(cx, host)))
 }
 
-/// Why a host's node takes no tasks, or its manager does not vote.
+/// Why a host's node takes no tasks.
 pub(super) fn unavailable(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+    let is_schedulable = cx.swarm.contains(host.id) && cx.node_of(host).is_some_and(placement::is_available);
+    if is_schedulable && !host.disk.full && out_of_contact(cx, host).is_none() {
+        return None;
+    }
     faults(cx, host).into_iter().min_by_key(|finding| finding.severity)
 }
 

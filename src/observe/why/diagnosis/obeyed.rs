@@ -12,8 +12,12 @@ use crate::swarm::object::{
 };
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::Host;
+use crate::swarm::world::edits::{Edit, Edited};
 use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
+
+/// Maximum number of commands that are listed as the source of a spec.
+const MAX_EDITS: usize = 3;
 
 fn setting(cx: &Context<'_>, service: &Service, cause: Text) -> Finding {
     Finding::note(cause).setting(cx.inspect(service))
@@ -217,10 +221,64 @@ pub(super) fn placement(cx: &Context<'_>, service: &Service) -> Option<Finding> 
         None => t!(cause_placed_freely, service = service.name()),
     };
     let nodes = (!hosts.is_empty()).then(|| t!(evidence_runs_on, service = service.name(), nodes = some_of(hosts)));
-    Some(setting(cx, service, cause).fact(nodes))
+    let mut changes = edits(cx, service).filter(|(_, [old, new])| placement_flags(old) != placement_flags(new));
+    Some(setting(cx, service, cause).fact(nodes).fact(changes.next().and_then(|(edit, _)| change::evidence(cx, edit))))
 }
 
 pub(super) fn published_port(cx: &Context<'_>, port: u16) -> Option<Finding> {
     let (service, config) = ports::publisher(cx, port)?;
     Some(setting(cx, service, t!(cause_port_published, service = service.name(), port, ingress = config.ingress)))
+}
+
+/// The edits of a service with its old and new versions, newest first.
+fn edits<'a>(cx: &Context<'a>, service: &Service) -> impl Iterator<Item = (&'a Edit, [&'a Service; 2])> + use<'a> {
+    let id = service.id;
+    cx.world.env.edits().filter_map(move |edit| match &edit.what {
+        Edited::Service { old, new } if old.id == id => Some((edit, [&**old, &**new])),
+        _ => None,
+    })
+}
+
+/// Where a service's spec comes from. Any of its edits may have made the setting in question, so the earlier ones follow.
+pub(super) fn last_edit(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let Some((edit, versions)) = edits(cx, service).next() else {
+        return Some(setting(cx, service, t!(cause_spec_as_created, service = service.name())));
+    };
+    let settings = change::settings(cx, edit, versions);
+    let cause = t!(cause_spec_changed, service = service.name(), time = edit.at, settings);
+    let commands = edits(cx, service).take(MAX_EDITS).map(|(edit, _)| change::evidence(cx, edit));
+    Some(commands.fold(setting(cx, service, cause), Finding::fact))
+}
+
+/// When, and by which command, a service's networks last changed.
+pub(super) fn last_network_edit(cx: &Context<'_>, service: &Service) -> Option<Text> {
+    let (edit, _) =
+        edits(cx, service).find(|(_, [old, new])| old.spec.task.api.networks != new.spec.task.api.networks)?;
+    change::evidence(cx, edit)
+}
+
+pub(super) fn last_node_edit(cx: &Context<'_>) -> Option<Finding> {
+    cx.world.env.edits().filter(|edit| cx.focus.covers(edit.at)).find_map(|edit| {
+        let Edited::Node { new, .. } = &edit.what else { return None };
+        let cause =
+            t!(cause_node_changed, node = cx.name(new.host), time = edit.at, command = change::typed_line(cx, edit)?);
+        Some(Finding::note(cause).setting(cx.manager("docker node ls")))
+    })
+}
+
+/// The service that reserves the most CPU or memory.
+pub(super) fn largest_reservation(cx: &Context<'_>, resource: &str) -> Option<Finding> {
+    let mut shares = Vec::new();
+    for service in cx.services() {
+        let reserved = service.spec.task.reserved;
+        let (each, flag) = match resource {
+            "cpu" => (reserved.nano_cpus, format!("--reserve-cpu {}", reserved.nano_cpus as f64 / 1e9)),
+            "memory" => (reserved.memory_bytes, format!("--reserve-memory {}M", reserved.memory_bytes >> 20)),
+            _ => return None,
+        };
+        let count = cx.tasks(service).filter(|task| task.node.is_some() && !task.status.state.is_terminal()).count();
+        shares.push((i128::from(each) * count as i128, service, count, flag));
+    }
+    let (_, service, count, flag) = shares.into_iter().filter(|share| share.0 > 0).max_by_key(|share| share.0)?;
+    Some(setting(cx, service, t!(cause_reserves_most, service = service.name(), count, flag)))
 }

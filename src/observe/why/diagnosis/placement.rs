@@ -234,7 +234,7 @@ fn missing_label(
     Finding::error(cause).fact(similar).advise(t!(next_add_label)).run(command)
 }
 
-fn is_available(node: &Node) -> bool {
+pub(super) fn is_available(node: &Node) -> bool {
     node.status.state == NodeState::Ready && node.spec.availability == Availability::Active
 }
 

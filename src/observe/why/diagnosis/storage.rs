@@ -88,6 +88,9 @@ pub(super) fn lost_data(cx: &Context<'_>, service: &Service) -> Option<Finding> 
         let is_lost = history.losses > 0 && !is_back && !open.is_empty();
         (is_lost && cx.focus.covers(history.latest.at)).then_some((container, history))
     })?;
+    // An earlier loss is no answer, so the database at the start of the period is the one that is missed.
+    let at_start = cx.focus.since.and_then(|since| cx.world.env.databases.changed_before(&latest.task, since));
+    let expected = at_start.unwrap_or(expected);
     let name = service.name();
     let node = cx.name(latest.host);
     let finding = if let Some(source) = &expected.database.source {
@@ -97,7 +100,9 @@ pub(super) fn lost_data(cx: &Context<'_>, service: &Service) -> Option<Finding> 
         }
         // These rules know the way back to the data.
         let repairable = separate_volumes(cx, service).or_else(|| ignored_database(cx, service));
-        if let Some(finding) = repairable.filter(|it| running.len() == 1 && it.severity < Severity::Note) {
+        if let Some(finding) = repairable.filter(|it| running.len() == 1 && it.severity < Severity::Note)
+            && at_start.is_none()
+        {
             return Some(Finding { is_data_loss: true, ..finding });
         }
         Finding::warning(t!(cause_data_elsewhere, service = name, node, source, origin = origin.name)).advise(t!(

@@ -2,10 +2,12 @@
 
 use super::ViewPane;
 use crate::engine::EventId;
-use crate::i18n::t;
+use crate::i18n::{Text, t};
+use crate::observe::decision::NodeScores;
 use crate::observe::entries;
 use crate::observe::why::event::{causes, direct_effects};
-use crate::session::Timeline;
+use crate::session::{Session, Timeline};
+use crate::swarm::scheduler::{Policy, Strategy};
 use crate::tui::canvas::Subject;
 use crate::tui::comparison::Comparison;
 use crate::tui::events::sentence;
@@ -164,8 +166,25 @@ fn compared_task(labels: &Messages, comparison: &Comparison, task: &str, events:
             explanation.skip_to_table();
         }
         decisions += &format!("\n{}{}", side_heading(labels, comparison, side), explanation.render(labels.locale()));
+        decisions.extend(session.node_scores(task, None).map(|scores| score_lines(labels, session, &scores)));
     }
     summary + &decisions
+}
+
+/// The values that ranked the nodes, if the scheduler's table lacks them.
+fn score_lines(labels: &Messages, session: &Session, scores: &NodeScores) -> String {
+    let env = &scores.world.as_deref().unwrap_or(session.world()).env;
+    if !matches!(env.strategy(), Strategy::Docker(policy) if policy != Policy::Swarm) || scores.parts.is_empty() {
+        return String::new();
+    }
+    let mut values = Vec::new();
+    for node in scores.state.nodes.values().filter(|node| !scores.obstacles.contains_key(&node.key)) {
+        if let Some(Ok(parts)) = scores.scores.get(&node.key) {
+            values.push(format!("{} {}", env.name(node.host), parts.join("/")));
+        }
+    }
+    let parts = Text::join(scores.parts.iter().map(|part| &part.rule), " / ");
+    labels.render(&t!(comparison_scores, parts, values = values.join(", "))) + "\n"
 }
 
 fn side_heading(labels: &Messages, comparison: &Comparison, side: usize) -> String {

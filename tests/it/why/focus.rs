@@ -1,0 +1,97 @@
+//! An explanation concerns the subject and the period of its question.
+
+use crate::support::sandbox::Sandbox;
+use crate::support::{compiled, root};
+
+const HEAD: &str = "format = 1\nname = 'case'\nduration = '3m'\ncluster = { managers = 1, workers = 2 }
+images = { bad = { exits = { code = 1 } }, late = { exits = { code = 1, after = '15s' } }, slow = { stop = '8s', start = '3s' } }";
+
+fn cases(name: &str) -> Sandbox {
+    let sandbox = Sandbox::empty(&format!("focus-{name}"));
+    sandbox.copy_in(&root().join("tests/cases/focus"), ".");
+    sandbox
+}
+
+pub(super) fn settings() -> toml::Table {
+    include_str!("../../cases/focus/settings.toml").parse().unwrap()
+}
+
+fn unwrapped(text: &str) -> String {
+    Vec::from_iter(text.split_whitespace()).join(" ")
+}
+
+/// What a failing run prints from its first answer of `why` on.
+fn explanation(sandbox: &Sandbox, file: &str) -> String {
+    let output = sandbox.run(&format!("run -q {file} --seed 1"), "");
+    assert_eq!(output.status, Some(1), "{}{}{}", sandbox.read(file), output.stdout, output.stderr);
+    unwrapped(output.stdout.split_once("  why").map_or("", |(_, answer)| answer))
+}
+
+fn explain(sandbox: &Sandbox, create: &str, then: &str, expectation: &str) -> String {
+    let create = format!("docker network create -d overlay net; docker service create -d --name web {create}");
+    let steps = format!("step = [{{ at = '0s', run = {create:?} }}, {{ at = '30s', run = {then:?} }}]");
+    sandbox.write("case.toml", &format!("{HEAD}\n{steps}\nexpect = [{{ {expectation} }}]\n"));
+    explanation(sandbox, "case.toml")
+}
+
+#[test]
+fn a_failed_check_leads_with_its_cause() {
+    let sandbox = cases("files");
+    for (file, cause) in [
+        ("dnsrr.toml", "stale"),
+        ("grace.toml", "grace period of 10s"),
+        ("lookup.toml", "share no network"),
+        ("blip.toml", "--dispatcher-heartbeat 2s"),
+        ("parallel.toml", "--update-parallelism 4"),
+        ("open-port.toml", "db publishes"),
+    ] {
+        let answer = explanation(&sandbox, file);
+        assert!(answer.split("Next:").next().unwrap().contains(cause), "{file}: {answer}");
+    }
+}
+
+#[test]
+fn a_setting_that_swarm_has_obeyed_is_named() {
+    let sandbox = Sandbox::empty("focus-settings");
+    let mut misses = Vec::new();
+    for (cause, case) in settings() {
+        let [create, then, check, names] = ["create", "then", "check", "names"].map(|key| case[key].as_str().unwrap());
+        let at = case.get("at").map_or("60s", |at| at.as_str().unwrap());
+        let answer = explain(&sandbox, create, then, &format!("at = '{at}', check = {check:?}"));
+        if !answer.contains(names) {
+            misses.push(format!("{cause}: {answer}"));
+        }
+    }
+    assert!(misses.is_empty(), "{}", misses.join("\n\n"));
+}
+
+#[test]
+fn an_unexplained_check_gets_no_verdict_and_no_other_fault() {
+    let sandbox = Sandbox::empty("focus-unexplained");
+    assert_eq!(explain(&sandbox, "nginx", "true", "at = '1m', check = 'networks.size() == 9'"), "");
+    let other = "docker service create -d --name other bad";
+    assert_eq!(explain(&sandbox, "nginx", other, r#"at = '1m', check = 'services["web"].name == "x"'"#), "");
+}
+
+#[test]
+fn an_event_before_the_period_is_no_answer() {
+    let then = "docker node update --availability drain w1; wait 2m; docker service update -d --force web";
+    let check = r#"from = '1m', always = 'tasks.filter(t, t.service == "web").size() == 4'"#;
+    let answer = explain(&Sandbox::empty("focus-period"), "--replicas 3 nginx", then, check);
+    assert!(answer.contains("--force") && !answer.contains("drain"), "{answer}");
+}
+
+#[test]
+fn the_answers_in_a_lab_are_true() {
+    let sandbox = cases("labs");
+    for (arguments, pattern) in [
+        ("pending-after-rollback.lab", "does not retry"),
+        ("demoted.lab", "w1 was demoted.*cause was gone"),
+        ("--managers 1 --workers 2 open-times.lab", "refused.*`why request 1`"),
+        ("--managers 1 --workers 2 hostname-bind.lab", "^m1 m1$"),
+        ("--managers 1 --workers 2 to-host-mode.lab", "Services: serving.*address already in use"),
+    ] {
+        let output = unwrapped(&sandbox.run(&format!("shell --pace instant {arguments}"), "").stdout);
+        assert!(compiled(pattern).is_match(&output), "{arguments}: {output}");
+    }
+}
