@@ -53,6 +53,9 @@ test("the start page leads to the manual without downloading it, and the manual 
   await manual.waitForLoadState();
   await expect(manual.locator("main h1")).toHaveText(titleOf("browser"));
   await manual.getByRole("button", { name: /search/i }).click();
+  await manual.getByRole("searchbox").pressSequentially("why");
+  await expect(manual.locator("a[href*='troubleshooting.html?highlight=why#why']")).toBeVisible();
+  await manual.getByRole("searchbox").clear();
   await manual.getByRole("searchbox").pressSequentially("recover quorum loss");
   await manual.locator("a[href*='recovery.html?highlight']").first().click();
   await expect(manual.locator("main h1")).toHaveText(titleOf("recovery"));
