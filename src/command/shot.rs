@@ -70,6 +70,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
             errln!("an asciinema recording is limited to {limit} s of playback; raise --speed or lower --until");
             return 2;
         }
+        lab.timeline_mut().looks_live = true;
         return write(path, &export::asciicast(&mut lab, area, until, args.speed), &confidential);
     }
     let mut buffer = Buffer::empty(area);

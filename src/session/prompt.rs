@@ -26,7 +26,7 @@ impl Timeline {
         let prompt = Prompt::of(session.world(), host);
         match self.excerpt_name() {
             Some(name) => Prompt { at: format!("{} ({name})", prompt.at), ..prompt },
-            None => Prompt { past: self.is_past(), ..prompt },
+            None => Prompt { past: self.is_past() && !self.looks_live, ..prompt },
         }
     }
 

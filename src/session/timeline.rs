@@ -67,6 +67,8 @@ pub struct Timeline {
     locale: Locale,
     /// Whether `help` lists the lesson commands first.
     in_lesson: bool,
+    /// It is played for viewers who cannot travel in time, so nothing marks the past.
+    pub(crate) looks_live: bool,
     /// See [`Self::enable_editor`].
     has_editor: bool,
     /// See [`Self::suggest_put`].
@@ -195,6 +197,7 @@ impl Timeline {
         Self {
             locale: session.locale,
             in_lesson: false,
+            looks_live: false,
             has_editor: false,
             is_real_file: |_| false,
             head: session,

@@ -23,12 +23,12 @@ impl Lab {
         };
         // A presentation is a replay, but its audience sees it for the first time.
         let is_past = self.timeline.is_past() && self.narration.slides(&self.timeline).is_empty();
-        Status {
-            clock: self.clock.label(self.labels, is_past, self.is_waiting(), self.is_command_running()),
-            time: format!("t={}", cx.time(self.views.snapshot.at)),
-            details,
-            hints: self.hints(layout),
-        }
+        let clock = if self.timeline.looks_live {
+            (self.labels.runs.to_owned(), StyleRole::Good)
+        } else {
+            self.clock.label(self.labels, is_past, self.is_waiting(), self.is_command_running())
+        };
+        Status { clock, time: format!("t={}", cx.time(self.views.snapshot.at)), details, hints: self.hints(layout) }
     }
 
     fn hints(&self, layout: &Layout) -> Vec<Hint> {

@@ -16,5 +16,5 @@ fn the_animation_is_small_and_has_the_words_of_its_cast() {
     let events = cast.lines().skip(1).map(|line| serde_json::from_str::<(f64, String, String)>(line).unwrap());
     let output: String = events.map(|(_, _, text)| text).collect();
     assert_eq!(words(&svg, "<style>[^<]*|<[^>]*>|&[#0-9a-z]+;"), words(&output, r"\x1b\[[0-9;?]*[a-zA-Z]"));
-    assert!(svg.len() < 1_000_000);
+    assert!(svg.len() < 1_000_000 && !output.to_lowercase().contains("past"));
 }
