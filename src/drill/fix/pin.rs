@@ -42,7 +42,7 @@ pub fn fixes(drill: &Drill, service: &Service, hosts: &[String]) -> Vec<Fix> {
             let writers = members.iter().filter(|it| it.has_local_data() && it.name != anchor.name);
             let writers = Vec::from_iter(writers.map(|it| it.name.as_str())).join(" and ");
             Some(format!(
-                "a move leaves the data of {writers} behind; copy the volumes to the node of {}, and merge them first",
+                "a move to the node of {} leaves behind the data of {writers}; save that first, or add :ro to volumes that are only read",
                 anchor.name
             ))
         } else if eligible(&[anchor]).len() > candidates.len() {

@@ -70,7 +70,7 @@ pub(super) struct GridCell {
     pub tone: GridTone,
     /// The most harmful first.
     pub lines: Vec<String>,
-    /// The same in at most 16 characters.
+    /// The same in about 16 characters.
     #[serde(skip)]
     pub short: String,
     #[serde(skip)]
@@ -103,22 +103,6 @@ impl GridTone {
 impl GridCell {
     fn plain(tone: GridTone, text: &str) -> Self {
         Self { tone, lines: vec![text.into()], short: text.into(), worst: None }
-    }
-}
-
-/// Both harms of a narrow cell, if the outage lasts or a node is lost. Operators ask about those first.
-fn loss_with_outage(loss: Effect, clients: Effect, column: Column) -> Option<String> {
-    let loss = match loss {
-        Effect::DataLost => loss.words(),
-        Effect::DataLeftBehind => "stranded",
-        _ => return None,
-    };
-    match clients {
-        Effect::Clients(Harm::StaysDown) => Some(format!("{loss}, down")),
-        Effect::Clients(Harm::Down(outage)) if column == Column::NodeLost => {
-            Some(format!("{loss}, {}", length(outage)))
-        }
-        _ => None,
     }
 }
 
@@ -157,11 +141,34 @@ impl Report<'_> {
         outcomes.max_by_key(|it| (GridTone::of(it.effect), it.effect, it.cause.is_none()))
     }
 
+    /// Whether a service was down only in a drain, because it ran on a manager that the swarm cannot lose.
+    fn was_only_drained(&self, outcome: &Outcome, column: Column) -> bool {
+        let Some(of_power_cuts) = self.results.by_kind.get(&Kind::NodeLoss) else { return false };
+        column == Column::NodeLost
+            && self.drill.cluster.managers().len() < 3
+            && outcome.effect.outage().is_some()
+            && !of_power_cuts.iter().any(|it| it.service == outcome.service && it.effect.outage().is_some())
+    }
+
+    fn outage_text(&self, outcome: &Outcome, column: Column) -> Option<String> {
+        let bound = if self.was_only_drained(outcome, column) { ">" } else { "" };
+        Some(format!("{bound}{}", length(outcome.effect.outage()?)))
+    }
+
+    /// Both harms of a narrow cell, if the outage lasts or a node is lost. Operators ask about those first.
+    fn with_outage(&self, loss: &str, clients: &Outcome, column: Column) -> Option<String> {
+        if clients.effect == Effect::Clients(Harm::StaysDown) {
+            return Some(format!("{loss}, down"));
+        }
+        let time = self.outage_text(clients, column)?;
+        (column == Column::NodeLost).then(|| format!("{loss}, {time}"))
+    }
+
     fn availability_text(&self, outcome: &Outcome, column: Column) -> String {
         if self.results.basis(outcome, column) == Some(Basis::WaitsForNode) {
             return WAITS.into();
         }
-        let time = outcome.effect.outage().map(|outage| format!(" {}", length(outage))).unwrap_or_default();
+        let time = self.outage_text(outcome, column).map(|time| format!(" {time}")).unwrap_or_default();
         format!("{}{time}{}", outcome.effect.words(), if outcome.cause.is_some() { INDUCED } else { "" })
     }
 
@@ -175,7 +182,12 @@ impl Report<'_> {
         let mut short = None;
         if let Some(clients) = clients {
             let is_lasting = GridTone::of(clients.effect) == GridTone::Bad;
-            short = other.and_then(|effect| loss_with_outage(effect, clients.effect, column));
+            let loss = match other {
+                Some(Effect::DataLost) => Some("data lost"),
+                Some(Effect::DataLeftBehind) => Some("stranded"),
+                _ => (is_at_risk && !is_lasting).then_some("may strand"),
+            };
+            short = loss.and_then(|loss| self.with_outage(loss, clients, column));
             // A note repeats what is wrong without any disruption, so a narrow cell keeps its room for the rest.
             let is_noted = other.is_some_and(|effect| self.results.is_permanent(service, effect)) && !is_at_risk;
             let leads = is_noted || (is_lasting && other.is_none());
@@ -239,8 +251,8 @@ impl Report<'_> {
             let own = shown.iter().filter(|(outcome, column)| self.results.basis(outcome, *column) == Some(basis));
             notes.extend(listed(own.map(|(it, _)| it.service.as_str())).map(|names| format!("{reason}: {names}.")));
         }
-        if columns.contains(&Column::NodeLost) && self.drill.cluster.managers().len() < 3 {
-            notes.push("A dead manager would end the quorum, so it is tested only until it reboots.".into());
+        if shown.iter().any(|(outcome, column)| self.was_only_drained(outcome, *column)) {
+            notes.push("A time with > is that of a drain, because a dead manager would end the quorum.".into());
         }
         let ignored = self.ignored().into_iter().map(|(entry, _)| entry.finding.service.as_str());
         notes.extend(listed(ignored).map(|names| format!("Your file ignores findings of {names}.")));

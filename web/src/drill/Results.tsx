@@ -22,7 +22,9 @@ export function Results({ grid: { columns, rows, notes } }: { grid: Grid }) {
             <th scope="row">{name}</th>
             {cells.map(({ tone, lines }, index) => (
               <td key={index} data-tone={tone}>
-                {lines.join(", ")}
+                {lines.map((line) => (
+                  <div key={line}>{line}</div>
+                ))}
               </td>
             ))}
           </tr>
