@@ -19,6 +19,8 @@ verdict_slow = serving slowly
 verdict_partly_serving = partly serving
 verdict_not_serving = not serving
 verdict_unpublished = no published TCP port
+verdict_two_servers = { $service } runs twice
+verdict_data_lost = { $service } lost its data
 verdict_fails_on = { $service } fails on { $nodes }
 verdict_are_down = { $names } { $count ->
     [one] is

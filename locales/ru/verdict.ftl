@@ -17,6 +17,8 @@ verdict_slow = отвечают медленно
 verdict_partly_serving = отвечают частично
 verdict_not_serving = не отвечают
 verdict_unpublished = TCP-порты не опубликованы
+verdict_two_servers = { $service } запущен дважды
+verdict_data_lost = { $service } потерял данные
 verdict_fails_on = { $service }: отказ на { $nodes }
 verdict_are_down = { $count ->
     [1] отказал

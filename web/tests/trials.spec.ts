@@ -30,13 +30,14 @@ test("failed trials come into view, and a click opens one", async ({ page }, inf
   await expect(page.locator(".hero-start")).toBeVisible();
   await drop(page, recording);
   await paused(page);
-  await panel(page).getByText("nano shop.yml").click();
+  await page.locator("#prompt").fill("nano shop.yml");
   await page.keyboard.press("Enter");
   await expect(page.locator(".editor")).toBeVisible();
   await panel(page).getByText("cat example.yml").click();
   await expect(page.locator(".transcript").getByText("healthcheck:")).toBeInViewport();
   await keepScreenshot(page, "example-beside-editor");
   await click(page, "Save and close");
+  await expect(page.locator("#prompt")).toBeFocused();
   const secret = "s|PASSWORD: tiger|PASSWORD_FILE: /run/secrets/pw\\n    secrets: [pw]|";
   await run(page, `sed -i '${secret}' shop.yml; echo 'secrets: { pw: { file: pw.txt } }' >> shop.yml`);
   await run(page, "docker stack deploy -c shop.yml shop; wait 1m");

@@ -22,6 +22,7 @@ mod finding;
 mod flags;
 pub(crate) mod focus;
 mod focused;
+mod gap;
 mod group;
 mod harm;
 mod image;
@@ -181,7 +182,7 @@ fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, E
         let number = number.and_then(|text| text.trim_start_matches('#').parse().ok());
         let trace = cx.world.env.requests().request_trace(number, cx.world.now()).ok_or(Error(t!(why_no_requests)))?;
         let finding =
-            if number.is_some() { request::diagnose_past(cx, &trace) } else { request::diagnose_last(cx, &trace) };
+            if number.is_some() { gap::diagnose_past(cx, &trace) } else { request::diagnose_last(cx, &trace) };
         return Ok(answer.with_path(vec![finding], events));
     }
     if let Ok(subject) = Subject::find(&cx.history, name) {

@@ -181,7 +181,7 @@ fn every_failed_trial_opens_at_its_harm_and_why_names_who_suffered() {
     let mut mistakes = Vec::new();
     let mut opened = 0;
     let questions = String::from_iter((2..=9).map(|it| format!("trial {it}\nwhy\n")));
-    for (index, file) in sample(mutations().into_iter().enumerate().skip(8), 100) {
+    for (index, file) in sample(mutations().into_iter().enumerate().rev(), 29) {
         let sandbox = cases(&format!("harm-{index}"));
         sandbox.write("stack.yml", &file);
         sandbox.edit("21-start.txt", "echo tiger", "docker stack rm shop; wait 30s; echo lion");

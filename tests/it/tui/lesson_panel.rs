@@ -258,7 +258,7 @@ fn a_trial_opens_in_the_views_and_no_input_there_reaches_the_students_lab() {
 #[ignore = "slow"]
 fn a_trial_plays_from_its_disruption_and_pauses_at_its_harm() {
     let mut lab = with_failed_trial();
-    answer(&mut lab, "trial 1");
+    lab.enter("trial 1");
     assert!(lab.speed() > 0);
     lab.advance(std::time::Duration::from_secs(1), &|| true);
     assert!(lab.speed() > 0);

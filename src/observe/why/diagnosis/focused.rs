@@ -7,8 +7,8 @@ use super::finding::{Finding, Severity, message_id};
 use super::focus::{Aspect, Subject};
 use super::replicas::Replicas;
 use super::{
-    change, command, configuration, eviction, failure, image, link, names, node, obeyed, overview, placement, ports,
-    replicas, request, service, storage, subject_findings, update,
+    change, command, configuration, eviction, failure, gap, image, link, names, node, obeyed, overview, placement,
+    ports, replicas, service, storage, subject_findings, update,
 };
 use crate::i18n::t;
 use crate::observe::why::subject::Subject as Object;
@@ -203,8 +203,8 @@ fn with_shortage(cx: &Context<'_>, finding: Finding, service: Option<&Service>) 
 }
 
 fn of_request(cx: &Context<'_>, trace: &RequestTrace) -> Vec<Finding> {
-    let service = request::failed_service(cx, trace);
-    let mut findings = with_shortage(cx, request::diagnose_past(cx, trace), service);
+    let service = gap::failed_service(cx, trace);
+    let mut findings = with_shortage(cx, gap::diagnose_past(cx, trace), service);
     if let Some(service) = service
         && findings[0].lead.is_none()
     {

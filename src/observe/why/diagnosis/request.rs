@@ -2,8 +2,8 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, Severity, argument, message_id};
-use super::{change, names, network, node, overload, ports, proxy, replicas, service, storage, timeout};
-use crate::engine::{Duration, Time};
+use super::{change, gap, names, network, node, overload, ports, proxy, replicas, service, storage, timeout};
+use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::reach::{outcome_text, place_text};
 use crate::swarm::daemon::engine::Container;
@@ -11,7 +11,7 @@ use crate::swarm::daemon::engine::networking::bound_ports;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::path::{DropCause, PacketOutcome, RequestSource, Step};
 use crate::swarm::network::record::Endpoint;
-use crate::swarm::object::{Mode, Service, UpdateOrder};
+use crate::swarm::object::Service;
 use crate::swarm::requests::programs::is_public_name;
 use crate::swarm::world::dataplane::follow;
 use crate::swarm::world::{Host, RequestTrace, Target};
@@ -229,7 +229,7 @@ pub(super) fn involves(cx: &Context<'_>, trace: &RequestTrace, service: &Service
     is_target(cx, trace, service) || client(cx, trace).is_some_and(|(_, container)| is_own(container))
 }
 
-fn is_target(cx: &Context<'_>, trace: &RequestTrace, service: &Service) -> bool {
+pub(super) fn is_target(cx: &Context<'_>, trace: &RequestTrace, service: &Service) -> bool {
     match &trace.to {
         Target::Name(name) => names::has_name(cx, service, name),
         Target::Address(address, port) => {
@@ -244,26 +244,6 @@ fn is_target(cx: &Context<'_>, trace: &RequestTrace, service: &Service) -> bool 
             is_vip || is_task() || (is_host && !is_other && (is_port || is_listener()))
         }
     }
-}
-
-/// The service at which a request failed, behind any proxies and callers.
-pub(super) fn failed_service<'a>(cx: &Context<'a>, trace: &RequestTrace) -> Option<&'a Service> {
-    let table = cx.world.env.requests();
-    let mut parts = trace.parts.iter().filter_map(|(_, number)| table.request_trace(Some(*number), cx.world.now()));
-    let inner = parts.find(|part| has_failed(part)).and_then(|part| failed_service(cx, &part));
-    inner.or_else(|| cx.services().find(|service| is_target(cx, trace, service)))
-}
-
-/// Explains a request that may be old. If the present state has no cause, an update or a drain at its time may be one.
-pub(super) fn diagnose_past(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
-    let finding = diagnose(cx, trace);
-    if !finding.is("cause_last_hop") {
-        return finding;
-    }
-    let Some(service) = failed_service(cx, trace) else { return finding };
-    let gap =
-        stop_first(cx, service, trace.begun).or_else(|| replicas::drained_at_once(cx, service, Some(trace.begun)));
-    gap.unwrap_or(finding)
 }
 
 fn attempt<'a>(cx: &Context<'a>, trace: &RequestTrace) -> Option<Attempt<'a>> {
@@ -433,20 +413,8 @@ pub(super) fn lost_during_update(cx: &Context<'_>, service: &Service) -> Option<
     let trace = newest_failure(cx, &|trace| involves(cx, trace, service))?;
     let attempt = attempt(cx, &trace)?;
     early_traffic(cx, &attempt)
-        .or_else(|| stop_first(cx, service, trace.begun))
+        .or_else(|| gap::stop_first(cx, service, trace.begun))
         .or_else(|| replicas::drained_at_once(cx, service, Some(trace.begun)))
-}
-
-fn stop_first(cx: &Context<'_>, service: &Service, at: Time) -> Option<Finding> {
-    let (status, Mode::Replicated { replicas }) = (service.update_status.as_ref()?, service.spec.mode) else {
-        return None;
-    };
-    let update = service.spec.update;
-    let stops_all = update.parallelism == 0 || update.parallelism >= u64::from(replicas);
-    let is_during = status.started_at <= at && status.completed_at.is_none_or(|end| at <= end);
-    let finding = Finding::note(t!(cause_stop_first_gap, service = service.name())).advise(t!(next_start_first));
-    (is_during && stops_all && update.order == UpdateOrder::StopFirst)
-        .then(|| finding.run(cx.update(service, "--update-order start-first")))
 }
 
 /// A name was looked up on a host, or in a container that is gone.

@@ -2,8 +2,10 @@
 
 use super::context::Context;
 use super::finding::some_of;
+use super::focus::Aspect;
 use super::node::SLOW_DISK;
 use super::status::{self, ServiceStatus, Serving};
+use super::storage;
 use crate::i18n::{Text, t};
 use crate::net::Quality;
 use crate::swarm::object::TaskState;
@@ -62,6 +64,12 @@ impl Verdict {
             status.has_clients && matches!(status.serving, Serving::All | Serving::Slowly | Serving::Partly)
         };
         let looping: Vec<&ServiceStatus> = statuses.iter().filter(|status| status.restarts.is_some()).collect();
+        if worst <= Serving::All
+            && let Some(harm) = harm_to_data(cx)
+        {
+            let state = if worst == Serving::All { t!(verdict_serving) } else { t!(verdict_running) };
+            return verdict(Tone::Warning, state, vec![harm]);
+        }
         match worst {
             Serving::Running | Serving::All if !looping.is_empty() => {
                 let names = some_of(looping.iter().map(|status| &status.name));
@@ -152,6 +160,17 @@ impl Verdict {
             }
         }
     }
+}
+
+/// A trial about data must not look sound only because its clients are served.
+fn harm_to_data(cx: &Context<'_>) -> Option<Text> {
+    if !cx.focus.asks_about(Aspect::Data) {
+        return None;
+    }
+    cx.services().find_map(|own| {
+        let lost = storage::lost_data(cx, own).map(|_| t!(verdict_data_lost, service = own.name()));
+        lost.or_else(|| storage::second_server(cx, own).map(|_| t!(verdict_two_servers, service = own.name())))
+    })
 }
 
 /// Whether the leader and a majority have sound disks and links, and are in the leader's term.
