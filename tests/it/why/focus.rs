@@ -66,6 +66,16 @@ fn a_setting_that_swarm_has_obeyed_is_named() {
 }
 
 #[test]
+fn a_spec_whose_edit_is_forgotten_is_not_called_unchanged() {
+    let sandbox = Sandbox::empty("focus-forgotten");
+    let check = "at = '2m', check = 'services[\"web\"].ports.size() == 0'";
+    let others = "for i in $(seq 70); do docker node update --label-add n=$i w1; done";
+    let edited = format!("docker service update -d --publish-add 80:80 web; {others}");
+    assert!(explain(&sandbox, "-p 80:80 nginx", others, check).contains("it was created"));
+    assert!(!explain(&sandbox, "nginx", &edited, check).contains("it was created"));
+}
+
+#[test]
 fn an_unexplained_check_gets_no_verdict_and_no_other_fault() {
     let sandbox = Sandbox::empty("focus-unexplained");
     assert_eq!(explain(&sandbox, "nginx", "true", "at = '1m', check = 'networks.size() == 9'"), "");

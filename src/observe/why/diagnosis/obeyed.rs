@@ -242,7 +242,9 @@ fn edits<'a>(cx: &Context<'a>, service: &Service) -> impl Iterator<Item = (&'a E
 /// Where a service's spec comes from. Any of its edits may have made the setting in question, so the earlier ones follow.
 pub(super) fn last_edit(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let Some((edit, versions)) = edits(cx, service).next() else {
-        return Some(setting(cx, service, t!(cause_spec_as_created, service = service.name())));
+        // Only the latest edits are kept, so their absence does not show that there were none.
+        let is_as_created = service.previous_spec.is_none() && service.update_status.is_none();
+        return is_as_created.then(|| setting(cx, service, t!(cause_spec_as_created, service = service.name())));
     };
     let settings = change::settings(cx, edit, versions);
     let cause = t!(cause_spec_changed, service = service.name(), time = edit.at, settings);
