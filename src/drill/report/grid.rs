@@ -141,13 +141,19 @@ impl Report<'_> {
         outcomes.max_by_key(|it| (GridTone::of(it.effect), it.effect, it.cause.is_none()))
     }
 
-    /// Whether a service was down only in a drain, because it ran on a manager that the swarm cannot lose.
+    /// Whether the user has left out some experiments of a column.
+    fn is_partial(&self, column: Column) -> bool {
+        let planned = self.drill.planned.iter().filter(|kind| Column::of(**kind) == column).count();
+        self.experiments.values().filter(|kind| Column::of(**kind) == column).count() < planned
+    }
+
+    /// Whether a service was down only in a drain, and its node may never have lost power. That takes longer to notice.
     fn was_only_drained(&self, outcome: &Outcome, column: Column) -> bool {
-        let Some(of_power_cuts) = self.results.by_kind.get(&Kind::NodeLoss) else { return false };
+        let power_cuts = [Kind::NodeLoss, Kind::LeaderLoss].iter().filter_map(|kind| self.results.by_kind.get(kind));
         column == Column::NodeLost
-            && self.drill.cluster.managers().len() < 3
+            && (self.drill.cluster.managers().len() < 3 || self.is_partial(column))
             && outcome.effect.outage().is_some()
-            && !of_power_cuts.iter().any(|it| it.service == outcome.service && it.effect.outage().is_some())
+            && !power_cuts.flatten().any(|it| it.service == outcome.service && it.effect.outage().is_some())
     }
 
     fn outage_text(&self, outcome: &Outcome, column: Column) -> Option<String> {
@@ -218,8 +224,7 @@ impl Report<'_> {
             return GridCell::plain(GridTone::Warn, "update stuck");
         }
         // The experiments that were left out may be those that hit its node.
-        let planned = self.drill.planned.iter().filter(|kind| Column::of(**kind) == column).count();
-        if self.experiments.values().filter(|kind| Column::of(**kind) == column).count() < planned {
+        if self.is_partial(column) {
             return GridCell::plain(GridTone::Muted, PARTIAL);
         }
         GridCell::plain(GridTone::Good, "up")
@@ -252,7 +257,12 @@ impl Report<'_> {
             notes.extend(listed(own.map(|(it, _)| it.service.as_str())).map(|names| format!("{reason}: {names}.")));
         }
         if shown.iter().any(|(outcome, column)| self.was_only_drained(outcome, *column)) {
-            notes.push("A time with > is that of a drain, because a dead manager would end the quorum.".into());
+            let reason = if self.is_partial(Column::NodeLost) {
+                "you left out other experiments"
+            } else {
+                "a dead manager would end the quorum"
+            };
+            notes.push(format!("A time with > is that of a drain, because {reason}."));
         }
         let ignored = self.ignored().into_iter().map(|(entry, _)| entry.finding.service.as_str());
         notes.extend(listed(ignored).map(|names| format!("Your file ignores findings of {names}.")));

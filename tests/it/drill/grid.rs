@@ -53,8 +53,11 @@ fn a_single_replica_is_never_green_when_a_node_is_lost() {
         assert_ne!(report["grid"]["rows"][0][1][0]["tone"], "good");
         assert!(report["caveats"].to_string().contains("host-mode"));
     }
-    let on_manager = outline(&[("stack.yml", &stack)], "");
-    assert!(on_manager["grid"]["rows"][0][1][0]["lines"].to_string().contains('>'), "{}", on_manager["grid"]);
+    // The task is on the only manager, so its outage is that of a drain even with every experiment.
+    for only in ["", "drain"] {
+        let grid = &outline(&[("stack.yml", &stack)], only)["grid"];
+        assert!(grid["rows"][0][1][0]["lines"].to_string().contains('>'), "{grid}");
+    }
     let global = report(&(stack + "    deploy: { mode: global }"), "none");
     assert!(!global["caveats"].to_string().contains("host-mode"));
 }
