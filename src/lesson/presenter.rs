@@ -526,7 +526,12 @@ impl LessonPresenter {
         // Other steps say what to do, so they state their rules only on request.
         let is_challenge = self.guide.flow.step().is_some_and(|step| step.challenge);
         let rules = if is_challenge { self.rules_paragraph() } else { String::new() };
-        format!("{text}\n{}{rules}", self.suggestions(timeline))
+        let terms = self.suggestions(timeline) + &rules;
+        // The pane rests on its last page, which must show the task.
+        if is_challenge && self.live && !self.is_demonstration() && text.lines().count() > PAGE.1 {
+            return format!("{}\n{text}\n", terms.trim_start());
+        }
+        format!("{text}\n{terms}")
     }
 }
 

@@ -98,6 +98,26 @@ fn the_pane_keeps_the_instructions_and_leaves_room_for_output() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_long_challenge_opens_with_its_rules_and_rests_on_its_task() {
+    let course = course();
+    let (index, entry) = course.find("production-stack").unwrap();
+    let (mut timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, None).unwrap();
+    let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En, index + 1);
+    for line in include_str!("../../cases/focus/21-first-steps.txt").lines() {
+        enter(&mut timeline, &mut presenter, line);
+    }
+    let mut lab = small_lab(timeline);
+    lab.teach(presenter);
+    lab.pass(Duration::from_millis(100));
+    let first = screen(&mut lab);
+    assert!(first.contains("You must not") && first.contains("nano shop.yml"), "{first}");
+    lab.enter("");
+    let last = screen(&mut lab);
+    assert!(last.contains("If any worker dies") && last.contains("hint goal task"), "{last}");
+}
+
+#[test]
 fn presenter_notes_show_the_answer_and_correctable_votes() {
     let (timeline, presenter) = after(3, Language::En);
     let mut lab = small_lab(timeline);
