@@ -19,7 +19,7 @@ scheduler_metrics_title = Metrics so far
 scheduler_metric_details = This value covers one seed, from the start of the run to the displayed time. `swarmlab docs comparisons` defines the metrics, and `swarmlab compare` tests whether a difference is noise.
 scheduler_picker_title = Run { $side } with (Tab: choose for { $other })
 scheduler_picker_score = Write your own CEL score as `policy NAME = SCORE`; the highest wins. `help policy` lists the fields. Use `;` to add a `rebalance` command.
-scheduler_picker_keys = Up/Down choose  type to edit  Ctrl-U clear  Enter rerun  Esc cancel
+scheduler_picker_keys = Up/Down choose  Ctrl-U clear  Enter rerun  Esc cancel
 scheduler_rerun_started = Commands and faults now apply to both runs. { $key } runs 30 seeds, and Esc closes.
 scheduler_column_cpu_reserved_short = CPU res.
 scheduler_column_cpu_used_short = CPU used
