@@ -104,8 +104,10 @@ export async function openSandbox(page: Page, address = "#sandbox") {
 /** Skips to the next stop of a presentation. */
 export async function nextStop(page: Page, stop: number) {
   await page.keyboard.press("PageDown");
-  const state = await page.locator("#lab:not([data-state=busy])").getAttribute("data-state");
-  if (state === "running") await page.keyboard.press("PageDown");
+  // The page itself presses the key again. During a round trip the animation could end, and the key would pass the stop.
+  await page.locator("#lab:not([data-state=busy])").evaluate((lab) => {
+    if (lab.getAttribute("data-state") === "running") dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown" }));
+  });
   await expect(page.locator(".slide")).toHaveAttribute("data-stop", String(stop));
   await paused(page);
 }
