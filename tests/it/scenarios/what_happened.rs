@@ -224,7 +224,7 @@ fn a_diagnosis_names_gathered_replicas_and_no_fault_that_is_over() {
     let sandbox = Sandbox::empty("summary-gathered");
     sandbox.copy_in(&root().join("tests/compat/2db997a/scenarios/starter.toml"), "s.toml");
     let report = sandbox.run("run -q s.toml --seed 694", "").stdout;
-    assert!(report.contains("4 on w2") && !report.contains("At m3"), "{report}");
+    assert!(report.contains("All 4 replicas of web are on w2") && !report.contains("At m3"), "{report}");
     let report = sandbox.run("run -q s.toml --seed 1982", "").stdout;
     assert!(report.contains("All 4 running replicas of web were on m1"), "{report}");
 }
