@@ -1,4 +1,4 @@
-# the spec of `shop_app` shows a password
+# Remove the password from the spec of every service
 services:
   proxy:
     image: nginx:1.27
