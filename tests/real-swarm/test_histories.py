@@ -53,7 +53,7 @@ class Histories(unittest.TestCase):
     def test_the_manual_has_the_figures_of_the_report(self):
         report = (FOLDER / "report.txt").read_text().replace(".0 ", " ")
         rows = re.findall(r"(\S+) of (\d+) outcomes agree \((\d+ %)\); (\S+) .* \((\d+ %)\)", report)
-        manual = (HERE.parents[1] / "docs/fidelity.md").read_text()
+        manual = (HERE.parents[1] / "docs/internals/conformance.md").read_text()
         readme = (HERE.parents[1] / "README.md").read_text()
         self.assertEqual(len(rows), 2)
         for outcomes, total, outcome_share, tasks, task_share in rows:
