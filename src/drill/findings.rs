@@ -139,10 +139,9 @@ pub(super) fn of_run(
         let failing = Vec::from_iter(&result.failing_routes);
         findings.extend(routes::finding(id, service, &failing, &format!(" after {}", event(drill, experiment))));
         let found = of_service(drill, experiment, service, result);
-        // An old version may not understand data that the new one has migrated, so a rollback is the operator's
-        // decision, unless the service has to stay within a limit.
+        // A service that has to stay within a limit cannot wait for the operator.
         let has_limits = limits.max_outage.is_some() || limits.max_failed_requests.is_some();
-        findings.extend(found.filter(|it| it.id != "no-rollback" || has_limits || !service.keeps_state()));
+        findings.extend(found.filter(|it| it.id != "no-rollback" || has_limits || !rolls_back_by_hand(service)));
         if !experiment.loses_quorum {
             findings.extend(exceeded(experiment, service, result, limits));
         }
@@ -158,6 +157,11 @@ pub(super) fn of_run(
         });
     }
     findings
+}
+
+/// An old version may not understand data that the new one has migrated, so a rollback is the operator's decision.
+pub(super) fn rolls_back_by_hand(service: &Service) -> bool {
+    service.keeps_state() && !is_taken_for_cache(service)
 }
 
 fn exceeded(experiment: &Experiment, service: &Service, result: &ServiceResult, limits: Limits) -> Vec<Finding> {

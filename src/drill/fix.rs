@@ -52,6 +52,11 @@ impl Edit {
         !is_for_updates(&key) && key != "deploy.replicas" && !key.starts_with("deploy.placement.")
     }
 
+    /// Whether it makes an update stop the old task before it starts the new one.
+    pub fn stops_first(&self) -> bool {
+        self.key() == "deploy.update_config.order" && self.change == Change::Set(json!("stop-first"))
+    }
+
     fn get<'a>(&self, config: &'a Value) -> &'a Value {
         self.path.iter().fold(config, |value, key| &value[key])
     }

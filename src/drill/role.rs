@@ -81,7 +81,7 @@ impl Role {
                 let is_used_as_server = has_clients || settings.writable.iter().any(is_data_folder);
                 let lacks_password = contents.startup_error(&[], &settings.env).is_some();
                 // A backup script mounts the data folder in order to copy it.
-                let is_backup = !has_clients && has_word(name, "backup cron dump restore");
+                let is_backup = !has_clients && has_word(name, "backup backups cron dump dumps restore");
                 is_backup || (!is_used_as_server && (lacks_password || has_word(name, SETUP)))
             }
         };

@@ -37,6 +37,8 @@ pub(super) struct Service {
     pub memory_volumes: Vec<String>,
     /// It writes to a named volume or to a data folder of its host.
     pub stateful: bool,
+    /// The catalogue knows it as a server without state, such as nginx, even if its mounts are writable.
+    pub is_stateless_server: bool,
     /// The catalogue says that its replicas can use the same files.
     pub replicable: bool,
     /// Paths in its containers whose real content the drill does not have.

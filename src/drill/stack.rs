@@ -208,6 +208,7 @@ impl<'a> Loader<'a> {
             image: image.to_owned(),
             user: text(original, "user").to_owned(),
             stateful: data.iter().any(|mount| mount.writable),
+            is_stateless_server: !classifier.user.may_write(),
             replicable: contents.server.replicable,
             unknown_paths: filled.chain(external_configs.map(flatten)).map(|path| normalize_path(&path)).collect(),
             is_built: original.contains_key("build"),

@@ -450,8 +450,13 @@ impl Run<'_> {
             }
             Loss::LeftBehind => ("volume-left-behind", "keep it on the node and the volume that hold the data"),
         };
-        let message = format!("starts without its earlier data after {}", event(self.drill, self.experiment));
-        Some(Finding::new(id, service, message).with_hint("volumes", fix.into()))
+        let mut message = format!("starts without its earlier data after {}", event(self.drill, self.experiment));
+        let mounts = service.data.iter().filter(|mount| loss == Loss::LeftBehind && service.owns(mount));
+        let volumes = Vec::from_iter(mounts.map(|mount| mount.label.clone()));
+        if !volumes.is_empty() {
+            message += &format!(", which was in {}", volumes.join(" or "));
+        }
+        Some(Finding { volumes, ..Finding::new(id, service, message).with_hint("volumes", fix.into()) })
     }
 
     fn is_abandoned(&self, old: &Holder) -> bool {

@@ -26,6 +26,7 @@ const PARALLELISM: &str = "deploy.update_config.parallelism";
 const REPLICAS: &str = "deploy.replicas";
 const PER_NODE: &str = "deploy.placement.max_replicas_per_node";
 const CONDITION: &str = "deploy.restart_policy.condition";
+const MAX_ATTEMPTS: &str = "deploy.restart_policy.max_attempts";
 pub(super) const CONSTRAINTS: &str = "deploy.placement.constraints";
 
 const HEALTH_CHECK: &str = "add a health check that passes only when the service can answer requests";
@@ -205,6 +206,10 @@ impl Advisor<'_> {
             });
             fix.manual = self.risk_of_second_copy(sets(REPLICAS, json!(2))).map(String::from).or(fix.manual);
         }
+        let keeps_limit = self.service.restart_policy().max_attempts > Some(0) && !sets(MAX_ATTEMPTS, json!(0));
+        if sets(CONDITION, json!("any")) && keeps_limit {
+            fix.condition.get_or_insert("if you accept that max_attempts still ends its restarts");
+        }
         if sets(CONDITION, json!("any")) && self.may_be_one_shot() {
             fix.manual = Some("the drill cannot tell whether the service is meant to exit".into());
         }
@@ -323,7 +328,7 @@ impl Advisor<'_> {
     fn restarts(&self) -> Settings {
         let policy = self.service.restart_policy();
         let condition = (!matches!(policy.condition.as_str(), "" | "any")).then(|| (CONDITION, json!("any")));
-        let attempts = (policy.max_attempts > Some(0)).then(|| ("deploy.restart_policy.max_attempts", json!(0)));
+        let attempts = (policy.max_attempts > Some(0)).then(|| (MAX_ATTEMPTS, json!(0)));
         condition.into_iter().chain(attempts).collect()
     }
 

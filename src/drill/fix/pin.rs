@@ -49,7 +49,8 @@ pub fn fixes(drill: &Drill, service: &Service, hosts: &[String]) -> Vec<Fix> {
             Some(format!("the constraints of another of these services may exclude the node of {}", anchor.name))
         } else {
             let is_host_path = mounts.any(|mount| !mount.shared && mount.key.starts_with('/'));
-            is_host_path.then(|| "it is not needed if the host path is a network mount".into())
+            is_host_path
+                .then(|| "if the host path is a network mount, list it in x-swarmlab.shared_paths instead".into())
         };
         let moved = names.iter().filter(|name| **name != anchor.name).map(|name| (*name).to_owned()).collect();
         Fix {
@@ -83,9 +84,12 @@ pub fn fixes(drill: &Drill, service: &Service, hosts: &[String]) -> Vec<Fix> {
     vec![Fix { manual, ..fix(&[constraint], &group, "; if another node has the data, name that one") }]
 }
 
-/// The member of a group that has the most to lose by a move: a database with local data, or else any writer.
+/// The member of a group that has the most to lose by a move: a database with local data, or else the likeliest writer.
 fn keeper<'a>(group: &[&'a Service]) -> Option<&'a Service> {
-    group.iter().copied().min_by_key(|service| (!service.has_local_data(), !service.role.exclusive))
+    group
+        .iter()
+        .copied()
+        .min_by_key(|it| (!it.has_local_data(), !it.role.exclusive, it.store.is_none(), it.is_stateless_server))
 }
 
 /// The command that prints the node of a service's task.

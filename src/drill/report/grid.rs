@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 /// An outage up to this long is little more than the restart of a container.
 const BRIEF_OUTAGE: Duration = Duration::from_secs(10);
 /// Follows a result that another service has caused.
-const INDUCED: &str = "*";
+pub(super) const INDUCED: &str = "*";
 const AT_RISK: &str = "may strand data";
 const WAITS: &str = "waits for node";
 const PARTIAL: &str = "partly tested";
@@ -68,11 +68,14 @@ pub(super) struct Grid {
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub(super) struct GridCell {
     pub tone: GridTone,
-    /// The most harmful first.
+    /// The most harmful first, and last what is wrong without any disruption.
     pub lines: Vec<String>,
     /// The same in about 16 characters.
     #[serde(skip)]
     pub short: String,
+    /// That with the length of an outage, for which it may have had no room.
+    #[serde(skip)]
+    pub timed: String,
     #[serde(skip)]
     worst: Option<Effect>,
 }
@@ -102,7 +105,7 @@ impl GridTone {
 
 impl GridCell {
     fn plain(tone: GridTone, text: &str) -> Self {
-        Self { tone, lines: vec![text.into()], short: text.into(), worst: None }
+        Self { tone, lines: vec![text.into()], short: text.into(), timed: text.into(), worst: None }
     }
 }
 
@@ -111,6 +114,14 @@ fn harm(cells: &[GridCell]) -> Reverse<Vec<(GridTone, Option<Effect>)>> {
     let mut all = Vec::from_iter(cells.iter().map(|cell| (cell.tone, cell.worst)));
     all.sort_by_key(|harm| Reverse(*harm));
     Reverse(all)
+}
+
+fn is_lasting(clients: &Outcome) -> bool {
+    GridTone::of(clients.effect) == GridTone::Bad
+}
+
+fn mark(outcome: &Outcome) -> &'static str {
+    if outcome.cause.is_some() { INDUCED } else { "" }
 }
 
 impl Report<'_> {
@@ -161,13 +172,10 @@ impl Report<'_> {
         Some(format!("{bound}{}", length(outcome.effect.outage()?)))
     }
 
-    /// Both harms of a narrow cell, if the outage lasts or a node is lost. Operators ask about those first.
+    /// A harm to data and an outage, abbreviated. `None` unless the service was down.
     fn with_outage(&self, loss: &str, clients: &Outcome, column: Column) -> Option<String> {
-        if clients.effect == Effect::Clients(Harm::StaysDown) {
-            return Some(format!("{loss}, down"));
-        }
-        let time = self.outage_text(clients, column)?;
-        (column == Column::NodeLost).then(|| format!("{loss}, {time}"))
+        let outage = if is_lasting(clients) { "down".to_owned() } else { self.outage_text(clients, column)? };
+        Some(format!("{loss}, {outage}{}", mark(clients)))
     }
 
     fn availability_text(&self, outcome: &Outcome, column: Column) -> String {
@@ -175,34 +183,41 @@ impl Report<'_> {
             return WAITS.into();
         }
         let time = self.outage_text(outcome, column).map(|time| format!(" {time}")).unwrap_or_default();
-        format!("{}{time}{}", outcome.effect.words(), if outcome.cause.is_some() { INDUCED } else { "" })
+        format!("{}{time}{}", outcome.effect.words(), mark(outcome))
     }
 
     fn cell(&self, service: &str, column: Column) -> GridCell {
         let clients = self.availability(service, column);
-        let other = self.outcomes(service, column).map(|it| it.effect).filter(|it| !it.is_about_clients()).max();
-        let is_at_risk = other < Some(Effect::DataOpenTwice) && self.may_strand_data(service, column);
-        let worst = other.max(clients.map(|it| it.effect));
-        let mut lines = Vec::from_iter(other.map(|effect| effect.words().to_owned()));
+        let others = self.outcomes(service, column).map(|it| it.effect).filter(|it| !it.is_about_clients());
+        // A note repeats what is wrong without any disruption, so that displaces nothing in a narrow cell.
+        let (permanent, caused): (BTreeSet<_>, BTreeSet<_>) =
+            others.partition(|it| self.results.is_permanent(service, *it));
+        let caused = caused.last().copied();
+        let is_at_risk = caused < Some(Effect::DataOpenTwice) && self.may_strand_data(service, column);
+        let mut lines = Vec::from_iter(caused.map(|effect| effect.words().to_owned()));
         lines.extend(is_at_risk.then(|| AT_RISK.to_owned()));
-        let mut short = None;
+        let mut both = None;
         if let Some(clients) = clients {
-            let is_lasting = GridTone::of(clients.effect) == GridTone::Bad;
-            let loss = match other {
-                Some(Effect::DataLost) => Some("data lost"),
+            let leads = is_lasting(clients) && caused < Some(Effect::DataOpenTwice);
+            let loss = match caused {
+                _ if leads => None,
                 Some(Effect::DataLeftBehind) => Some("stranded"),
-                _ => (is_at_risk && !is_lasting).then_some("may strand"),
+                Some(effect) => Some(effect.words()),
+                None => is_at_risk.then_some("may strand"),
             };
-            short = loss.and_then(|loss| self.with_outage(loss, clients, column));
-            // A note repeats what is wrong without any disruption, so a narrow cell keeps its room for the rest.
-            let is_noted = other.is_some_and(|effect| self.results.is_permanent(service, effect)) && !is_at_risk;
-            let leads = is_noted || (is_lasting && other.is_none());
+            both = loss.and_then(|loss| self.with_outage(loss, clients, column));
             lines.insert(if leads { 0 } else { lines.len() }, self.availability_text(clients, column));
         }
+        lines.extend(permanent.last().map(|effect| effect.words().to_owned()));
         let Some(first) = lines.first() else { return self.unharmed_cell(service, column) };
+        let timed = both.unwrap_or_else(|| first.clone());
+        // Operators first ask what a lost node costs, and whether an outage ends.
+        let needs_outage = column == Column::NodeLost || clients.is_some_and(is_lasting);
+        let short = if needs_outage { timed.clone() } else { first.clone() };
+        let worst = caused.max(permanent.last().copied()).max(clients.map(|it| it.effect));
         let least = if is_at_risk { GridTone::Warn } else { GridTone::Brief };
         let tone = worst.map_or(least, GridTone::of).max(least);
-        GridCell { tone, short: short.unwrap_or_else(|| first.clone()), lines, worst }
+        GridCell { tone, lines, short, timed, worst }
     }
 
     /// Whether a service that can leave its data behind got a new task. Where that starts is a matter of chance.
@@ -244,17 +259,16 @@ impl Report<'_> {
         ] {
             notes.extend(lines.iter().any(|line| *line == term).then(|| note.to_owned()));
         }
-        for effect in [Effect::DataSplit, Effect::DataOpenTwice, Effect::Misconfigured] {
-            let names = rows.iter().map(|(name, _)| name.as_str()).filter(|it| self.results.is_permanent(it, effect));
-            notes.extend(listed(names).map(|names| format!("Even without a fault: {} ({names}).", effect.words())));
-        }
-        for (basis, reason) in [
-            (Basis::WaitsForNode, "Pinned, and so meant to be down until the node returns"),
-            (Basis::ManualRollback, "Roll back by hand, as an old version may not read new data"),
-            (Basis::Unexplained, "Down without a finding, since the cause is uncertain"),
+        notes.extend(self.permanent_harms());
+        for (basis, before, after) in [
+            (Basis::WaitsForNode, "The wait is intended, because the stack pins", " to a node"),
+            (Basis::ManualRollback, "Roll back", " by hand: an old version may not read new data"),
+            (Basis::Unexplained, "It is uncertain what keeps", " down, so there is no finding"),
         ] {
             let own = shown.iter().filter(|(outcome, column)| self.results.basis(outcome, *column) == Some(basis));
-            notes.extend(listed(own.map(|(it, _)| it.service.as_str())).map(|names| format!("{reason}: {names}.")));
+            notes.extend(
+                listed(own.map(|(it, _)| it.service.as_str())).map(|names| format!("{before} {names}{after}.")),
+            );
         }
         if shown.iter().any(|(outcome, column)| self.was_only_drained(outcome, *column)) {
             let reason = if self.is_partial(Column::NodeLost) {
@@ -267,5 +281,24 @@ impl Report<'_> {
         let ignored = self.ignored().into_iter().map(|(entry, _)| entry.finding.service.as_str());
         notes.extend(listed(ignored).map(|names| format!("Your file ignores findings of {names}.")));
         notes
+    }
+
+    /// Sentences on what is wrong without any disruption.
+    fn permanent_harms(&self) -> Vec<String> {
+        let findings = self.entries.iter().map(|entry| &entry.finding);
+        let incompatible = Vec::from_iter(findings.filter(|it| it.id == "engine-incompatible").map(|it| &*it.service));
+        let mut harms =
+            Vec::from_iter(listed(incompatible.clone()).map(|names| format!("every route of {names} answers 404")));
+        for (effect, before, after) in [
+            (Effect::DataSplit, "the data of", "is split"),
+            (Effect::DataOpenTwice, "the data of", "has two writers"),
+            (Effect::Misconfigured, "the configuration of", "is wrong"),
+        ] {
+            let services = self.drill.stack.services.iter().map(|service| service.name.as_str());
+            let mut names = Vec::from_iter(services.filter(|name| self.results.is_permanent(name, effect)));
+            names.retain(|name| effect != Effect::Misconfigured || !incompatible.contains(name));
+            harms.extend(listed(names).map(|names| format!("{before} {names} {after}")));
+        }
+        harms.iter().map(|harm| format!("Even without a fault, {harm}.")).collect()
     }
 }

@@ -55,7 +55,7 @@ impl Report<'_> {
         BTreeSet::from_iter(labels.map(NodeLabel::steps)).into_iter().flatten().collect()
     }
 
-    /// Which tasks are replaced when the patched files are deployed, in sentences.
+    /// Which tasks are replaced when the patched files are deployed, and what later releases cost, in sentences.
     pub(super) fn patch_effects(&self) -> Vec<String> {
         let pins = self.patched().into_iter().filter_map(|fix| fix.pin.as_ref()).filter(|pin| !pin.moved.is_empty());
         let moves = BTreeSet::from_iter(pins.map(|Pin { anchor, moved }| {
@@ -76,6 +76,15 @@ impl Report<'_> {
         if sentences.is_empty() {
             sentences.push("Deploying the patch restarts no service.".into());
         }
+        let edits = self.patched().into_iter().flat_map(|fix| &fix.edits).filter(|edit| edit.stops_first());
+        let stopping = Vec::from_iter(BTreeSet::from_iter(edits.map(|edit| edit.path[1].as_str())));
+        if !stopping.is_empty() {
+            sentences.push(format!(
+                "Updates of {} become stop-first, so that two servers never share a volume. A good release then has \
+                 a short outage, and a bad one lasts until you roll it back.",
+                stopping.join(", ")
+            ));
+        }
         sentences
     }
 
@@ -84,8 +93,9 @@ impl Report<'_> {
         let mut text = String::from_iter(self.labelling_steps().iter().map(|line| format!("    {line}\n")));
         if !text.is_empty() {
             text.insert_str(0, "Before you deploy, label the node that has the data, or the tasks stay Pending:\n");
+            text += "Each label belongs on one node only, so no other stack may use it.\n";
             text += &format!(
-                "If your stack is not called {}, change that prefix of the service's name.\n",
+                "If your stack is not called {}, run the drill again with --name, which renames the labels too.\n",
                 self.drill.stack.name
             );
         }

@@ -3,7 +3,7 @@
 use super::Report;
 use super::grid::Column;
 use crate::drill::experiment::Kind;
-use crate::drill::findings::{Finding, Impact};
+use crate::drill::findings::{Finding, Impact, rolls_back_by_hand};
 use crate::drill::measure::{Harm, ServiceResult};
 use crate::drill::service::Service;
 use crate::drill::{Experiment, Measurement};
@@ -129,7 +129,7 @@ impl Basis {
         match column {
             _ if own.next().is_some() || service.fails_from_start => Self::Finding,
             Column::NodeLost if result.pending || service.is_global() => Self::WaitsForNode,
-            Column::BadRelease if service.keeps_state() => Self::ManualRollback,
+            Column::BadRelease if rolls_back_by_hand(service) => Self::ManualRollback,
             _ => Self::Unexplained,
         }
     }

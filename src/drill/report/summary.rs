@@ -1,6 +1,6 @@
 //! The last screen of a report: the grid, the verdict, and the next step.
 
-use super::grid::{Grid, GridCell, GridTone};
+use super::grid::{Grid, GridCell, GridTone, INDUCED};
 use super::results::Effect;
 use super::text::listed;
 use super::{Report, counted};
@@ -9,6 +9,8 @@ use crate::report::ci::markdown;
 use std::collections::BTreeSet;
 use unicode_width::UnicodeWidthStr;
 
+/// The lines of a terminal of 24 that remain beside the next prompt and two lines about a patch.
+const SCREEN_LINES: usize = 21;
 const GAP: usize = 2;
 /// A name is not abbreviated below this length, even if its row is then too long.
 const MIN_NAME_CHARS: usize = 12;
@@ -38,7 +40,7 @@ impl Grid {
         [self.columns[index].to_uppercase()].into_iter().chain(cells).collect()
     }
 
-    /// One line for each service. A column has its cells in full if they fit.
+    /// One line for each service. A column has the fullest form of its cells that fits.
     fn to_lines(&self, width: usize) -> Vec<String> {
         let mut names = vec!["WORST CASE".to_owned()];
         names.extend(self.rows.iter().map(|(name, _)| name.clone()));
@@ -49,11 +51,14 @@ impl Grid {
             names = shorter;
         }
         let mut spare = room.saturating_sub(widest(&names));
-        for (index, column) in columns.iter_mut().enumerate() {
-            let full = self.column(index, |cell| cell.lines.join(", "));
-            if let Some(rest) = (spare + widest(column)).checked_sub(widest(&full)) {
-                spare = rest;
-                *column = full;
+        let forms: [fn(&GridCell) -> String; 2] = [|cell| cell.timed.clone(), |cell| cell.lines.join(", ")];
+        for form in forms {
+            for (index, column) in columns.iter_mut().enumerate() {
+                let fuller = self.column(index, form);
+                if let Some(rest) = (spare + widest(column)).checked_sub(widest(&fuller)) {
+                    spare = rest;
+                    *column = fuller;
+                }
             }
         }
         let mut lines = vec![String::new(); names.len()];
@@ -79,16 +84,35 @@ fn markdown_cell(cell: &GridCell) -> String {
 impl Report<'_> {
     /// The grid and the verdict. Those of 12 services fit a screen of 24 lines.
     pub(super) fn summary_lines(&self, is_brief: bool) -> Vec<String> {
-        let mut lines = Vec::new();
-        let grid = self.grid();
-        if !grid.columns.is_empty() {
-            lines = grid.to_lines(self.columns());
-            lines.extend(self.wrapped((!grid.notes.is_empty()).then(|| grid.notes.join(" "))));
-            lines.push(String::new());
+        let closing =
+            self.wrapped([self.verdict()].into_iter().chain(self.meaning()).chain([self.next_step(is_brief)]));
+        let mut grid = self.grid();
+        if grid.columns.is_empty() {
+            return closing;
         }
-        lines
-            .extend(self.wrapped([self.verdict()].into_iter().chain(self.meaning()).chain([self.next_step(is_brief)])));
-        lines
+        let rows = grid.to_lines(self.columns());
+        // A narrow cell may have left out the outage that has the mark.
+        if !rows.iter().any(|row| row.contains(INDUCED)) {
+            grid.notes.retain(|note| !note.starts_with(INDUCED));
+        }
+        let mut notes = self.wrapped(grid.notes.clone());
+        if !notes.is_empty() && rows.len() + notes.len() + closing.len() >= SCREEN_LINES {
+            notes = self.wrapped([grid.notes.join(" ")]);
+        }
+        [rows, notes, vec![String::new()], closing].concat()
+    }
+
+    /// What happened to data in the experiments, as a clause.
+    fn harm_to_data(&self) -> Option<String> {
+        let lost = Vec::from_iter(self.results.suffering(Effect::DataLost));
+        let stranded = Vec::from_iter(self.results.suffering(Effect::DataLeftBehind));
+        let services = self.drill.stack.services.iter().filter(|service| stranded.contains(&service.name.as_str()));
+        let is_on_host_paths = lost.is_empty() && services.flat_map(|it| &it.data).all(|it| it.key.starts_with('/'));
+        let unless = if is_on_host_paths { ", unless it is on a network mount" } else { "" };
+        let losses = listed(lost.into_iter().chain(stranded)).map(|names| format!("{names} lost data{unless}"));
+        let overlaps = listed(self.results.suffering(Effect::DataOpenTwice));
+        let overlaps = overlaps.map(|names| format!("the data of {names} had two writers"));
+        losses.into_iter().chain(overlaps).reduce(|first, second| format!("{first}, and {second}"))
     }
 
     /// What a pass says about the stack. `None` after a failure.
@@ -96,9 +120,8 @@ impl Report<'_> {
         if !self.passed() {
             return None;
         }
-        let lost = self.results.suffering(Effect::DataLost).chain(self.results.suffering(Effect::DataLeftBehind));
-        if let Some(names) = listed(lost) {
-            return Some(format!("Passed, although {names} lost data."));
+        if let Some(harm) = self.harm_to_data() {
+            return Some(format!("Passed, although {harm}."));
         }
         let impacts: Vec<&str> = self.fail_on.iter().map(|impact| impact.name()).collect();
         let excluded = match &impacts[..] {

@@ -11,7 +11,7 @@ const MAX_LINES: usize = 40;
 const DEFAULT_COLUMNS: usize = 80;
 /// A list of services ends after about this many characters.
 pub(super) const MAX_LIST_CHARS: usize = 60;
-/// The most messages of one rule in the brief report.
+/// The most messages of one rule in the brief report. A crowded one has only the first.
 const MAX_HEADLINES: usize = 2;
 const YAML_INDENT: &str = "      ";
 const REPLAY_LABEL: &str = "  see: ";
@@ -42,9 +42,12 @@ pub(super) fn some_of(names: &[&str], max_chars: usize) -> String {
         *length += name.len() + 2;
         Some(*length)
     });
-    let count = ends.take_while(|end| *end <= max_chars).count().max(1).min(names.len());
-    let more = if count < names.len() { format!(" and {} more", names.len() - count) } else { String::new() };
-    names[..count].join(", ") + &more
+    let count = ends.take_while(|end| *end <= max_chars).count().max(1);
+    // "And 1 more" would be hardly shorter than the name.
+    if count + 1 >= names.len() {
+        return names.join(", ");
+    }
+    format!("{} and {} more", names[..count].join(", "), names.len() - count)
 }
 
 fn services<'a>(entries: &[&'a Entry]) -> Vec<&'a str> {
@@ -55,8 +58,9 @@ fn services<'a>(entries: &[&'a Entry]) -> Vec<&'a str> {
 pub(super) fn listed<'a>(names: impl IntoIterator<Item = &'a str>) -> Option<String> {
     let names = Vec::from_iter(BTreeSet::from_iter(names));
     let (last, others) = names.split_last()?;
-    if others.is_empty() || names.join(", ").len() > MAX_LIST_CHARS / 2 {
-        return Some(some_of(&names, MAX_LIST_CHARS / 2));
+    let short = some_of(&names, MAX_LIST_CHARS / 2);
+    if others.is_empty() || short != names.join(", ") {
+        return Some(short);
     }
     Some(format!("{} and {last}", others.join(", ")))
 }
@@ -202,9 +206,9 @@ fn partition<'a>(group: &[&'a Entry], is_alike: fn(&Entry, &Entry) -> bool) -> V
 }
 
 /// A line for each distinct message of one rule, with the services that share it. The last line names any further ones.
-fn group_headlines(group: &[&Entry]) -> Vec<String> {
+fn group_headlines(group: &[&Entry], limit: usize) -> Vec<String> {
     let mut parts = partition(group, |first, entry| first.finding.message == entry.finding.message);
-    let further = parts.split_off(parts.len().min(MAX_HEADLINES)).concat();
+    let further = parts.split_off(parts.len().min(limit)).concat();
     let mut lines = Vec::new();
     for part in parts {
         let line = if lines.is_empty() { part[0].headline() } else { format!("  and {}", part[0].message()) };
@@ -222,11 +226,11 @@ fn group_headlines(group: &[&Entry]) -> Vec<String> {
 }
 
 /// `others` are all the reported findings.
-fn group_blocks(group: &[&Entry], others: &[&Entry]) -> Vec<Block> {
+fn group_blocks(group: &[&Entry], others: &[&Entry], max_headlines: usize) -> Vec<Block> {
     let same_cause: Vec<&Entry> =
         others.iter().copied().filter(|other| group.iter().any(|entry| entry.accounts_for(other))).collect();
-    let mut headlines = group_headlines(group);
-    headlines.extend(group_headlines(&same_cause).iter().map(|line| format!("  same cause: {line}")));
+    let mut headlines = group_headlines(group, max_headlines);
+    headlines.extend(group_headlines(&same_cause, max_headlines).iter().map(|line| format!("  same cause: {line}")));
     headlines.insert(0, String::new());
     let mut blocks = vec![(Priority::Always, headlines)];
     for (index, part) in by_advice(group).iter().enumerate() {
@@ -339,11 +343,20 @@ impl Report<'_> {
         groups.retain(|group| !is_folded(&group[0]));
         groups.iter_mut().for_each(|group| group.retain(|entry| !ranked.iter().any(|it| it.accounts_for(entry))));
         groups.retain(|group| !group.is_empty());
-        let blocks = groups.iter().flat_map(|group| group_blocks(group, &ranked)).chain(self.change_blocks());
-        let blocks = Vec::from_iter(blocks.map(|(priority, block)| (priority, self.wrapped(block))));
-        lines.extend(fit(&blocks, MAX_LINES.saturating_sub(lines.len() + footer.len())));
+        let room = MAX_LINES.saturating_sub(lines.len() + footer.len());
+        let mut body = fit(&self.body_blocks(&groups, &ranked, MAX_HEADLINES), room);
+        if body.len() > room {
+            body = fit(&self.body_blocks(&groups, &ranked, 1), room);
+        }
+        lines.extend(body);
         lines.extend(footer);
         join(lines)
+    }
+
+    /// The wrapped findings and changes of the brief report.
+    fn body_blocks(&self, groups: &[Vec<&Entry>], ranked: &[&Entry], max_headlines: usize) -> Vec<Block> {
+        let findings = groups.iter().flat_map(|group| group_blocks(group, ranked, max_headlines));
+        findings.chain(self.change_blocks()).map(|(priority, block)| (priority, self.wrapped(block))).collect()
     }
 
     /// Only the findings, and what was not tested. Control characters are not escaped.

@@ -46,7 +46,7 @@ impl MountUser<'_> {
     }
 
     /// A known stateless server only reads its mounts.
-    fn may_write(&self) -> bool {
+    pub fn may_write(&self) -> bool {
         self.contents.server.stateful || self.contents.servers.is_empty()
     }
 

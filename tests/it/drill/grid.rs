@@ -76,6 +76,41 @@ fn a_report_wraps_at_the_terminal_and_a_pass_admits_lost_data() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_standing_problem_displaces_neither_a_lasting_outage_nor_a_risk() {
+    let stack = cases("standing").read("backup-sidecar.yml");
+    let drill = prepare(&[("stack.yml", &stack)]);
+    let mut report = Report::new(&drill);
+    for experiment in drill.experiments.iter().filter(|it| it.name.contains("update")) {
+        report.add(experiment, &experiment.run(1), "");
+    }
+    let text = report.to_brief_text();
+    assert!(compiled("(?m)^db +[^ ].*strand.* {2}stays down").is_match(&text), "{text}");
+}
+
+#[test]
+fn a_cache_is_offered_a_rollback_and_a_store_is_not() {
+    let stack = "services: { cache: { image: 'redis:7' }, store: { image: 'redis:7', volumes: ['rows:/data'] } }\nvolumes: { rows: {} }";
+    let found = ids(&report(stack, "broken"));
+    assert!(
+        found.contains(&"cache no-rollback".to_owned()) && !found.contains(&"store no-rollback".to_owned()),
+        "{found:?}"
+    );
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_pass_admits_two_writers() {
+    let sandbox = cases("writers");
+    sandbox.write(
+        "a.yml",
+        "services: { db: { image: 'postgres:17', environment: [POSTGRES_PASSWORD=a], volumes: ['rows:/var/lib/postgresql/data'], deploy: { update_config: { order: start-first } } } }\nvolumes: { rows: {} }",
+    );
+    let text = sandbox.ok("drill a.yml --managers 1 --workers 0 --only update --seeds 1..1", "");
+    assert!(compiled("(?m)^Passed.* db .*two writers").is_match(&text), "{text}");
+}
+
+#[test]
 fn an_export_names_a_credential_in_a_command() {
     let sandbox = cases("credential");
     let stack = sandbox.read("key-in-command.yml");

@@ -102,3 +102,47 @@ volumes: { rows: {} }";
     assert!(outcomes.iter().any(|it| it["service"] == "db" && it["effect"] == "data-left-behind"), "{report:#}");
     assert!(super::ids(&report).iter().any(|id| id.ends_with("data-split")), "{report:#}");
 }
+
+#[test]
+fn a_client_that_names_its_host_like_the_server_is_no_second_server() {
+    for client in ["pg_dump -h postgres -U postgres app", "psql --host postgres --dbname postgres"] {
+        let stack = format!(
+            "services:
+  postgres: {{ image: 'postgres:17', environment: [POSTGRES_PASSWORD=a], volumes: ['rows:/var/lib/postgresql/data', 'files:/files'] }}
+  copier: {{ image: 'postgres:17', environment: [POSTGRES_PASSWORD=a], volumes: ['files:/out:ro'], command: [sh, -c, 'while true; do {client}; sleep 600; done'] }}
+volumes: {{ rows: {{}}, files: {{}} }}"
+        );
+        let found = super::ids(&report(&stack, "drain-w1"));
+        assert!(found.contains(&"postgres data-split".to_owned()), "{client}: {found:?}");
+        assert!(!found.contains(&"copier data-not-persisted".to_owned()), "{client}: {found:?}");
+    }
+}
+
+#[test]
+fn a_web_server_moves_to_the_application_whose_files_it_serves() {
+    for application in ["wordpress:fpm", "shop/site:1"] {
+        let stack = format!(
+            "services:
+  front: {{ image: nginx, volumes: ['site:/var/www/html'] }}
+  site: {{ image: '{application}', volumes: ['site:/var/www/html'] }}
+volumes: {{ site: {{}} }}"
+        );
+        let findings = report(&stack, "drain-w1")["findings"].to_string();
+        assert!(findings.contains("app-site-data") && !findings.contains("app-front-data"), "{findings}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_patch_says_that_its_label_is_for_one_stack_and_what_stop_first_costs() {
+    let sandbox = cases("stop-first");
+    sandbox.write(
+        "a.yml",
+        "services:\n  db:\n    image: mongo:7\n    volumes: ['rows:/data/db']\n    deploy:\n      update_config:\n        order: start-first\nvolumes: { rows: {} }\n",
+    );
+    sandbox.run("drill a.yml --name shop --managers 1 --workers 2 --seeds 1..1 --patch fix.patch", "");
+    let patch = sandbox.read("fix.patch");
+    let (instructions, diff) = patch.split_once("--- a/").unwrap();
+    assert!(diff.contains("shop-db-data") && diff.contains("stop-first"), "{patch}");
+    assert!(instructions.contains("--name") && instructions.contains("stop-first"), "{patch}");
+}

@@ -65,6 +65,17 @@ fn split_script(script: &str) -> Vec<String> {
     words
 }
 
+/// The options with which a client names a host, a user or a database. Each is often called like the server.
+const NAMING_OPTIONS: [&str; 8] = ["-d", "-h", "-u", "-U", "--dbname", "--host", "--user", "--username"];
+
+/// The words that may be a program. The last name in `--datadir=/srv/mysql` is none, nor is that in `-h postgres`.
+fn programs(words: &[String]) -> impl Iterator<Item = &str> {
+    let previous = [""].into_iter().chain(words.iter().map(String::as_str));
+    let candidates =
+        previous.zip(words).filter(|(option, word)| !NAMING_OPTIONS.contains(option) && !word.contains('='));
+    candidates.map(|(_, word)| basename(word))
+}
+
 fn is_entrypoint_script(word: &str) -> bool {
     word.ends_with("entrypoint.sh")
 }
@@ -76,11 +87,9 @@ impl Contents {
         if words.first().is_none_or(|first| first.starts_with('-')) {
             return Runs::Server;
         }
-        // The last name in `--datadir=/srv/mysql` is no program.
-        let programs = || words.iter().filter(|word| !word.contains('=')).map(|word| basename(word));
-        if programs().any(|name| self.is_server(name) || matches!(name, "mysqld_safe" | "mariadbd-safe")) {
+        if programs(words).any(|name| self.is_server(name) || matches!(name, "mysqld_safe" | "mariadbd-safe")) {
             Runs::Server
-        } else if programs().any(|name| name != "bash" && self.lists_program(name)) {
+        } else if programs(words).any(|name| name != "bash" && self.lists_program(name)) {
             Runs::Client
         } else {
             Runs::Unknown
