@@ -20,6 +20,7 @@ scheduler_metric_details = This value covers one seed, from the start of the run
 scheduler_picker_title = Run { $side } with (Tab: choose for { $other })
 scheduler_picker_score = Write your own CEL score as `policy NAME = SCORE`; the highest wins. `help policy` lists the fields. Use `;` to add a `rebalance` command.
 scheduler_picker_keys = Up/Down choose  Ctrl-U clear  Enter rerun  Esc cancel
+scheduler_prompt_as_typed = The prompt still shows the session as you typed it, which is now neither A nor B.
 scheduler_rerun_started = Commands and faults now apply to both runs. { $key } runs 30 seeds, and Esc closes.
 scheduler_column_cpu_reserved_short = CPU res.
 scheduler_column_cpu_used_short = CPU used
@@ -31,6 +32,7 @@ scheduler_column_memory_used_short = MEM used
 ## The parts of a score, and how a node was chosen among equals
 
 score_rules = Score: { $rules }
+score_includes_task = Unlike the bars, it counts this task
 score_part = { $name }: { $value }
 score_highest = highest { $name }
 score_lowest = lowest { $name }

@@ -20,6 +20,7 @@ scheduler_metric_details = Значение получено для одного
 scheduler_picker_title = Политика прогона { $side } (Tab: выбрать для { $other })
 scheduler_picker_score = Своя оценка на CEL: `policy ИМЯ = ОЦЕНКА`, выбирается наибольшая. Поля перечислены в `help policy`. Через `;` можно добавить `rebalance`.
 scheduler_picker_keys = Стрелки: выбор  Ctrl-U: стереть  Enter: запуск  Esc: отмена
+scheduler_prompt_as_typed = Терминал по-прежнему показывает исходный сеанс, а он теперь не совпадает ни с A, ни с B.
 scheduler_rerun_started = Команды и сбои действуют на оба прогона. { $key }: 30 seed, Esc: закрыть.
 scheduler_column_cpu_reserved_short = CPU рез.
 scheduler_column_cpu_used_short = CPU исп.
@@ -31,6 +32,7 @@ scheduler_column_memory_used_short = ОЗУ исп.
 ## Части оценки и выбор среди равных узлов
 
 score_rules = Оценка: { $rules }
+score_includes_task = В ней, но не в шкалах, учтена задача
 score_part = { $name }: { $value }
 score_highest = макс. { $name }
 score_lowest = мин. { $name }

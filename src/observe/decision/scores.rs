@@ -16,6 +16,8 @@ pub(crate) struct NodeScores {
     pub(crate) task: TaskKey,
     /// The name of the policy that decided.
     pub(crate) policy: String,
+    /// The scores count the task's own reservation, which `state` lacks.
+    pub(crate) includes_task: bool,
     /// The time of the decision, or `None` while the task is Pending.
     pub(crate) decided: Option<Time>,
     /// The store as the scheduler saw it, with the earlier placements of the same round.
@@ -79,6 +81,7 @@ impl NodeScores {
         Some(Self {
             task: task.key,
             policy: strategy.name().to_owned(),
+            includes_task: strategy.scores_with_task(),
             world: made.map(|_| Arc::new(world.clone())),
             decided: made.map(|made| made.decision.at),
             state: Arc::new(scheduler.state_after(&earlier, state)),

@@ -158,6 +158,17 @@ impl Strategy {
         }
     }
 
+    /// Whether it scores a node's resources as they would be with the task.
+    pub(crate) fn scores_with_task(&self) -> bool {
+        matches!(
+            self,
+            Self::Docker(Policy::Spread | Policy::Binpack)
+                | Self::LeastAllocated
+                | Self::MostAllocated
+                | Self::Balanced
+        )
+    }
+
     /// The numbers that it compares, most significant first.
     pub(crate) fn score_parts(&self) -> Vec<ScorePart> {
         let replicas = ScorePart { name: t!(score_replicas), rule: t!(score_fewest_replicas) };

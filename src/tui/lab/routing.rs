@@ -18,6 +18,13 @@ use ratatui::layout::Position;
 const JUMP: Duration = Duration::from_secs(10);
 
 impl Lab {
+    fn announce_rerun(&mut self) {
+        if self.views.scheduling.comparison.as_ref().is_some_and(|it| it.line(0).is_some() && it.line(1).is_some()) {
+            self.print_notice(&t!(scheduler_prompt_as_typed));
+        }
+        self.say(self.labels.render(&t!(scheduler_rerun_started, key = keymap::SEEDS_KEY)));
+    }
+
     /// Handles a key press.
     pub fn key(&mut self, key: &KeyEvent) -> TerminalAction {
         let key = &without_altgr(key);
@@ -342,7 +349,7 @@ impl Lab {
             }
             Request::Rerun { side, line } => match self.compare_policies(side, &line) {
                 Ok(()) if self.views.scheduling.comparison.is_none() => {}
-                Ok(()) => self.say(self.labels.render(&t!(scheduler_rerun_started, key = keymap::SEEDS_KEY))),
+                Ok(()) => self.announce_rerun(),
                 Err(error) => {
                     if let Popup::Policy(picker) = &mut popup {
                         picker.refuse(error);

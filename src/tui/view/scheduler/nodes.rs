@@ -103,6 +103,7 @@ impl<'a> Side<'a> {
         let mut notes = Vec::new();
         if !scores.parts.is_empty() && scores.verdicts.values().any(|verdict| matches!(verdict, Verdict::Rank(_))) {
             notes.push(t!(score_rules, rules = Text::join(scores.parts.iter().map(|part| &part.rule), " / ")));
+            notes.extend(scores.includes_task.then(|| t!(score_includes_task)));
         }
         notes.extend(scores.tie_break.clone());
         let together = labels.render(&Text::join(&notes, ". "));
