@@ -66,6 +66,17 @@ cause_port_published = Port { $port } answers because { $service } publishes it 
 }.
 why_no_failed_request = no request has failed on this copy so far; to send one and trace it, run `open URL; why request`
 cause_reserves_most = { $service } reserves the most: { $count } of its tasks are placed, each with { $flag }.
+cause_preference_without_label = The placement preference of { $service } has no effect, because no node has the label { $label }.
+cause_files_from_spec = A new task of { $service } starts with the files of its image{ $count ->
+    [0] {""}, and has no secret, config or mount
+   *[other] {" "}and those of { $flags }
+}.
+cause_request_cpu = Each request to { $service } needs { $time } of CPU time, and requests share the CPU.
+cause_cpu_limited = The CPU of each task is limited (--limit-cpu { $limit }).
+cause_request_concurrency = Requests wait until a task of { $service } has a free worker (the image key `concurrency` is { $count }).
+cause_request_delay = { $service } takes { $time } to answer each request (the image key `answers_after`).
+evidence_count_lags = That is the managers' count. Containers that really run: { $count }
+evidence_role_changed = The managers last changed at { $time }, by `{ $command }`
 cause_node_changed = The last node to be changed was { $node }, at { $time }, by `{ $command }`.
 cause_spec_changed = The spec of { $service } last changed at { $time }{ $settings }.
 cause_spec_as_created = { $service } still has the spec with which it was created.

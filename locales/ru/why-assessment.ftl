@@ -72,6 +72,17 @@ cause_port_published = Порт { $port } отвечает, потому что 
 }.
 why_no_failed_request = на этой копии пока не было неудачных запросов; чтобы отправить запрос и проследить его путь, выполните `open URL; why request`
 cause_reserves_most = Больше всего резервирует { $service }: размещённых задач { $count }, у каждой { $flag }.
+cause_preference_without_label = Предпочтение размещения { $service } не действует, потому что ни у одного узла нет метки { $label }.
+cause_files_from_spec = Новая задача { $service } получает файлы своего образа{ $count ->
+    [0] {""}; секретов, конфигураций и монтирований у неё нет
+   *[other] {" "}и файлы из { $flags }
+}.
+cause_request_cpu = Каждому запросу к { $service } нужно { $time } процессорного времени, и запросы делят процессор между собой.
+cause_cpu_limited = Процессор каждой задачи ограничен (--limit-cpu { $limit }).
+cause_request_concurrency = Запросы ждут, пока у задачи { $service } освободится обработчик (ключ образа `concurrency` равен { $count }).
+cause_request_delay = { $service } отвечает на каждый запрос за { $time } (ключ образа `answers_after`).
+evidence_count_lags = Так считают менеджеры. На самом деле работает контейнеров: { $count }
+evidence_role_changed = Состав менеджеров последний раз изменён в { $time } командой `{ $command }`
 cause_node_changed = Последним менялся узел { $node }: в { $time }, командой `{ $command }`.
 cause_spec_changed = Спецификация { $service } последний раз менялась в { $time }{ $settings }.
 cause_spec_as_created = Спецификация { $service } не менялась с момента создания.

@@ -71,7 +71,8 @@ fn aspect_of(node: &Node) -> Option<Aspect> {
         Kind::Literal(Value::Text(state)) if &**state == "running" => Aspect::Count,
         Kind::Field(_, field) => match &**field {
             "exit_code" | "oom_killed" | "error" => Aspect::Exit,
-            "update" | "image" | "image_name" | "files" | "env" => Aspect::Release,
+            "files" => Aspect::Files,
+            "update" | "image" | "image_name" => Aspect::Release,
             "node" => Aspect::Placement,
             "live" | "running" | "replicas" => Aspect::Count,
             "ports" | "mode" | "constraints" | "networks" => Aspect::Spec,

@@ -129,8 +129,13 @@ impl<'a> Replay<'a> {
         if let Some(Subject::Requests(step) | Subject::Latency(step)) = subjects.first()
             && let Some(stats) = view.requests(step.as_deref())
         {
-            if let (Subject::Latency(_), Some((_, sent))) = (&subjects[0], stats.slowest) {
-                return Diagnosis::new(self.seek(sent), &focus, failed_at);
+            if let (Subject::Latency(_), Some((latency, sent))) = (&subjects[0], stats.slowest) {
+                let before = Diagnosis::new(self.seek(sent), &focus, failed_at);
+                if !before.text.is_empty() {
+                    return before;
+                }
+                // A successful request of a load leaves no trace, so ask while it is under way.
+                return Diagnosis::new(self.seek((sent + latency / 2).min(failed_at)), &focus, failed_at);
             }
             if let Some(&outage) = stats.outages.iter().min_by_key(|(start, end)| Reverse(*end - *start)) {
                 let focus = Focus { since: Some(outage.0 - LEAD_UP), ..focus.clone() };

@@ -4,7 +4,11 @@ use crate::support::sandbox::Sandbox;
 use crate::support::{compiled, root};
 
 const HEAD: &str = "format = 1\nname = 'case'\nduration = '3m'\ncluster = { managers = 1, workers = 2 }
-images = { bad = { exits = { code = 1 } }, late = { exits = { code = 1, after = '15s' } }, slow = { stop = '8s', start = '3s' } }";
+images.bad.exits = { code = 1 }
+images.late.exits = { code = 1, after = '15s' }
+images.slow = { stop = '8s', start = '3s' }
+images.heavy = { cpu = '50ms' }
+images.serial = { answers_after = '200ms', concurrency = 1 }";
 
 fn cases(name: &str) -> Sandbox {
     let sandbox = Sandbox::empty(&format!("focus-{name}"));
@@ -63,6 +67,17 @@ fn a_setting_that_swarm_has_obeyed_is_named() {
         }
     }
     assert!(misses.is_empty(), "{}", misses.join("\n\n"));
+}
+
+#[test]
+fn a_check_on_data_fails_on_the_data_even_while_the_new_server_starts() {
+    let sandbox = Sandbox::empty("focus-data");
+    let check = r#"from = '25s', always = 'databases("web").all(d, d in before(databases("web")))'"#;
+    let drain = "docker node update --availability drain $(docker service ps --format '{{.Node}}' web)";
+    for image in ["-e MYSQL_ROOT_PASSWORD=a mysql:8", "--health-cmd true --health-interval 3s -e MYSQL_ROOT_PASSWORD=a mariadb:11"] {
+        let answer = explain(&sandbox, &format!("--mount src=rows,dst=/var/lib/mysql {image}"), drain, check);
+        assert!(answer.split("Evidence:").next().unwrap().contains("rows"), "{answer}");
+    }
 }
 
 #[test]

@@ -35,6 +35,8 @@ pub(crate) enum Aspect {
     Data,
     /// How a container has ended.
     Exit,
+    /// The files in a container.
+    Files,
     /// The state of an update, or what it has brought.
     Release,
     /// Which tasks there have been.

@@ -3,7 +3,7 @@
 use super::answer::Answer;
 use super::assessment::{self, Assessment, Level};
 use super::context::Context;
-use super::finding::{Finding, Severity, message_id};
+use super::finding::{Finding, Severity, argument, message_id};
 use super::focus::{Aspect, Subject};
 use super::replicas::Replicas;
 use super::{
@@ -11,10 +11,11 @@ use super::{
     ports, replicas, service, storage, subject_findings, update,
 };
 use crate::i18n::t;
+use crate::observe::why::explanation::Line;
 use crate::observe::why::subject::Subject as Object;
 use crate::observe::why::{Error, Explanation};
 use crate::swarm::network::path::RequestSource;
-use crate::swarm::object::{Service, TaskState};
+use crate::swarm::object::{Mode, Service, TaskState};
 use crate::swarm::requests::RequestDetails;
 use crate::swarm::world::{Probe, RequestTrace};
 use std::sync::Arc;
@@ -32,7 +33,6 @@ const SHORTAGE: &[Rule] = &[
     obeyed::stops_first,
     obeyed::restart_delay,
     obeyed::slow_stop,
-    obeyed::one_node,
     obeyed::undetected_loss,
     last_drain,
     eviction::recent,
@@ -46,10 +46,19 @@ fn rules(aspect: Aspect) -> &'static [Rule] {
             storage::second_server,
             obeyed::starts_first,
             storage::lost_data,
+            storage::opens_other_database,
             storage::unmounted_folder,
             storage::separate_volumes,
         ],
         Aspect::Exit => &[configuration::last_stop_killed, last_exit, failure::killed],
+        Aspect::Files => &[
+            obeyed::failure_action,
+            obeyed::pace,
+            update::status,
+            storage::lost_data,
+            storage::separate_volumes,
+            obeyed::mounted_files,
+        ],
         Aspect::Release => &[
             obeyed::failure_action,
             obeyed::pace,
@@ -59,14 +68,14 @@ fn rules(aspect: Aspect) -> &'static [Rule] {
             obeyed::completed,
         ],
         Aspect::History => &[obeyed::concurrency, eviction::recent, last_exit, failure::killed, obeyed::replaced_tasks],
-        Aspect::Placement => &[placement::uneven, eviction::recent, obeyed::placement],
+        Aspect::Placement => &[obeyed::idle_preference, placement::uneven, eviction::recent, obeyed::placement],
         Aspect::Count => &[
             obeyed::starts_first,
             replicas::not_stopped,
             replicas::stray_container,
             obeyed::slow_stop,
             obeyed::concurrency,
-            placement::excluded_nodes,
+            skipped_nodes,
             obeyed::replica_count,
         ],
         Aspect::Spec => &[obeyed::last_edit],
@@ -86,6 +95,7 @@ pub(super) fn answers(cx: &Context<'_>, events: Events<'_>) -> Vec<(String, Expl
         }
         findings.retain(|finding| !causes.contains(&finding.cause));
         causes.extend(findings.iter().map(|finding| finding.cause.clone()));
+        let findings = Vec::from_iter(findings.into_iter().map(|finding| with_callee(cx, finding)));
         let chain = events(&name).ok();
         let answer = Answer { cx, assessment, subject: &name, events: chain.as_ref() };
         let explanation = match (subject, &chain) {
@@ -118,12 +128,11 @@ fn is_last_change_asked(cx: &Context<'_>, subject: &Subject) -> bool {
 fn findings(cx: &Context<'_>, assessment: &Assessment, subject: &Subject) -> Option<(String, Vec<Finding>)> {
     Some(match subject {
         Subject::Named(name) => (name.clone(), of_name(cx, assessment, name)),
-        Subject::Leader => ("leader".to_owned(), subject_findings(cx, assessment, &Object::Leader, "leader")),
+        Subject::Leader => ("leader".to_owned(), of_leader(cx, assessment)),
         Subject::Nodes => (String::new(), of_nodes(cx)),
         Subject::Reservations(resource) => (String::new(), vec![obeyed::largest_reservation(cx, resource)?]),
         Subject::Swarm => (String::new(), Vec::new()),
-        // A check may be stricter than the verdict, for which such a link is harmless.
-        Subject::Latency(_) => (String::new(), cx.poor_links().iter().map(|poor| link::finding(cx, poor)).collect()),
+        Subject::Latency(_) => (String::new(), of_latency(cx)),
         Subject::Requests(step) => {
             let trace = cx.focus.last_failure(cx.world, step.as_deref())?;
             (format!("request {}", trace.number), of_request(cx, &trace))
@@ -132,6 +141,21 @@ fn findings(cx: &Context<'_>, assessment: &Assessment, subject: &Subject) -> Opt
         Subject::OpenPort(port) => (publisher_name(cx, *port), vec![obeyed::published_port(cx, *port)?]),
         Subject::Lookup(task, name) => (task.to_string(), vec![of_lookup(cx, task, name)?]),
     })
+}
+
+fn of_leader(cx: &Context<'_>, assessment: &Assessment) -> Vec<Finding> {
+    let mut findings = subject_findings(cx, assessment, &Object::Leader, "leader");
+    if let Some(first) = findings.first_mut() {
+        first.evidence.extend(obeyed::last_role_change(cx).map(Line::Detail));
+    }
+    findings
+}
+
+/// A check may be stricter than the verdict, for which these links and settings are harmless.
+fn of_latency(cx: &Context<'_>) -> Vec<Finding> {
+    let mut findings = Vec::from_iter(cx.poor_links().iter().map(|poor| link::finding(cx, poor)));
+    findings.extend(cx.services().filter_map(|service| obeyed::service_time(cx, service)));
+    findings
 }
 
 fn of_nodes(cx: &Context<'_>) -> Vec<Finding> {
@@ -151,17 +175,20 @@ fn shortage(cx: &Context<'_>, service: &Service) -> Vec<Finding> {
     if Replicas::of(cx, service).is_some_and(Replicas::is_short) { apply(cx, service, SHORTAGE) } else { Vec::new() }
 }
 
+/// Adds why a service is down, if a finding ends at the fact that it is.
+fn with_callee(cx: &Context<'_>, mut finding: Finding) -> Finding {
+    let callee = argument(&finding.cause, "callee").and_then(|name| cx.service(&name.to_string()));
+    let Some(reason) = callee.and_then(|callee| service::reason(cx, callee)) else { return finding };
+    finding.evidence.insert(0, Line::Detail(reason.summary()));
+    finding
+}
+
 fn of_name(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Vec<Finding> {
     let Ok(object) = Object::find(&cx.history, name) else { return Vec::from_iter(command::refused(cx, &[name])) };
     let mut faults = subject_findings(cx, assessment, &object, name);
     faults.sort_by_key(|finding| finding.severity);
     let (Object::Service(owner) | Object::Task { service: owner, .. }) = &object else {
-        if cx.focus.asks_about(Aspect::NodeState) {
-            faults.extend(cx.world.host_named(name).and_then(|host| obeyed::heartbeat(cx, cx.world.host(host))));
-        } else {
-            faults.retain(|finding| finding.severity <= Severity::Error);
-        }
-        return faults;
+        return of_host(cx, name, faults);
     };
     faults.retain(|finding| finding.severity <= Severity::Error && !finding.is_data_loss);
     let Some(service) = cx.service(owner) else {
@@ -174,6 +201,8 @@ fn of_name(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Vec<Finding
         of_tasks.filter(|finding| finding.severity <= Severity::Warning && finding.level != Some(Level::Changing)),
     );
     faults.extend(shortage(cx, service));
+    // That says more than the fault of any one task.
+    faults.splice(..0, obeyed::one_node(cx, service));
     let mut findings = Vec::new();
     for aspect in &cx.focus.aspects {
         // A missing task falsifies most conditions, but says nothing about lost data, an exit or an update's pace.
@@ -184,7 +213,24 @@ fn of_name(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Vec<Finding
     }
     findings.append(&mut faults);
     findings.sort_by_key(|finding| finding.severity > Severity::Error && is_symptom(finding));
+    if let Some(first) = findings.first_mut().filter(|_| matches!(object, Object::Service(_))) {
+        first.evidence.splice(..0, obeyed::lagging_count(cx, service).map(Line::Detail));
+    }
     findings
+}
+
+/// Selects from all `faults` of a name that is neither a service nor a task.
+fn of_host(cx: &Context<'_>, name: &str, mut faults: Vec<Finding>) -> Vec<Finding> {
+    let host = cx.world.host_named(name).map(|host| cx.world.host(host));
+    if cx.focus.asks_about(Aspect::NodeState) {
+        faults.extend(host.and_then(|host| obeyed::heartbeat(cx, host)));
+        return faults;
+    }
+    faults.retain(|finding| finding.severity <= Severity::Error);
+    if cx.focus.asks_about(Aspect::Placement) {
+        faults.extend(host.and_then(|host| node::unavailable(cx, host)));
+    }
+    faults
 }
 
 /// Whether a finding only says where a request ended, or that a task is on its way.
@@ -195,6 +241,9 @@ fn is_symptom(finding: &Finding) -> bool {
 /// Adds why the service that should have answered lacks replicas. That leads if `finding` is only its symptom.
 fn with_shortage(cx: &Context<'_>, finding: Finding, service: Option<&Service>) -> Vec<Finding> {
     let mut findings = service.map(|service| shortage(cx, service)).unwrap_or_default();
+    if let Some(concentrated) = service.and_then(|service| obeyed::one_node(cx, service)) {
+        return [vec![concentrated], findings].concat();
+    }
     findings.retain(|other| !is_symptom(other));
     if findings.is_empty() || !is_symptom(&finding) {
         findings.insert(0, finding);
@@ -237,6 +286,11 @@ fn of_lookup(cx: &Context<'_>, task: &str, name: &str) -> Option<Finding> {
     let finding = finding.or_else(|| names::resolved(cx, client, name))?;
     let owner = cx.services().find(|service| names::has_name(cx, service, name));
     Some(finding.fact(owner.and_then(|owner| obeyed::last_network_edit(cx, owner))))
+}
+
+/// Only the count of a global service depends on the nodes that it avoids.
+fn skipped_nodes(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    if service.spec.mode == Mode::Global { placement::excluded_nodes(cx, service) } else { None }
 }
 
 fn last_drain(cx: &Context<'_>, service: &Service) -> Option<Finding> {

@@ -3,7 +3,7 @@
 use super::context::Context;
 use super::finding::Finding;
 use super::replicas;
-use super::request::{diagnose, has_failed, is_target};
+use super::request::{diagnose, is_lost, is_target};
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::swarm::object::{Mode, Service, UpdateOrder};
@@ -13,7 +13,7 @@ use crate::swarm::world::RequestTrace;
 pub(super) fn failed_service<'a>(cx: &Context<'a>, trace: &RequestTrace) -> Option<&'a Service> {
     let table = cx.world.env.requests();
     let mut parts = trace.parts.iter().filter_map(|(_, number)| table.request_trace(Some(*number), cx.world.now()));
-    let inner = parts.find(|part| has_failed(part)).and_then(|part| failed_service(cx, &part));
+    let inner = parts.find(|part| is_lost(cx, part)).and_then(|part| failed_service(cx, &part));
     inner.or_else(|| cx.services().find(|service| is_target(cx, trace, service)))
 }
 

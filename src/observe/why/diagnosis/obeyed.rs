@@ -4,9 +4,11 @@ use super::context::Context;
 use super::finding::{Finding, some_of};
 use super::replicas::Replicas;
 use super::{change, node, ports};
+use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::why::rollout::is_outdated;
 use crate::observe::words::docker_name_of;
+use crate::shell::absolute;
 use crate::swarm::object::{
     FailureAction, Mode, NodeState, Service, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState,
 };
@@ -18,6 +20,8 @@ use std::collections::BTreeSet;
 
 /// Maximum number of commands that are listed as the source of a spec.
 const MAX_EDITS: usize = 3;
+/// A server that answers within this time is not what makes a request slow.
+const USUAL_ANSWER: Duration = Duration::from_millis(10);
 
 fn setting(cx: &Context<'_>, service: &Service, cause: Text) -> Finding {
     Finding::note(cause).setting(cx.inspect(service))
@@ -103,16 +107,20 @@ pub(super) fn one_node(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let wanted = cx.tasks(service).filter(|task| task.desired == TaskState::Running);
     let hosts: Vec<&Host> = wanted.filter_map(|task| cx.host_of(task)).collect();
     let first = hosts.first()?;
-    node::out_of_contact(cx, first)?;
+    let fault = node::out_of_contact(cx, first)?;
     let count = Replicas::of(cx, service)?.desired;
     if hosts.len() != count || hosts.iter().any(|host| host.id != first.id) {
         return None;
     }
-    let mut cause = t!(cause_all_on_one_node, service = service.name(), count, node = first.name);
-    if let Some(flags) = placement_flags(service) {
-        cause = Text::join([cause, t!(cause_placed_by, service = service.name(), flags)], " ");
-    }
-    Some(setting(cx, service, cause))
+    let pin = placement_flags(service).map(|flags| t!(cause_placed_by, service = service.name(), flags));
+    Some(fault.after(t!(cause_all_on_one_node, service = service.name(), count, node = first.name)).fact(pin))
+}
+
+/// How many containers really run, if the managers count more tasks.
+pub(super) fn lagging_count(cx: &Context<'_>, service: &Service) -> Option<Text> {
+    let reported = cx.tasks(service).filter(|task| task.status.state == TaskState::Running).count();
+    let count = alive(cx, service).len();
+    (count < reported).then(|| t!(evidence_count_lags, count))
 }
 
 /// The leader has yet to notice that a task's node is gone.
@@ -214,6 +222,14 @@ fn placement_flags(service: &Service) -> Option<String> {
     (!flags.is_empty()).then(|| flags.join(" "))
 }
 
+/// A placement preference names a label that no node has.
+pub(super) fn idle_preference(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let mut labels = service.spec.task.preferences.iter().filter_map(|spread| spread.strip_prefix("node.labels."));
+    let label = labels.find(|label| cx.nodes().all(|node| !node.spec.labels.contains_key(*label)))?;
+    let finding = Finding::note(t!(cause_preference_without_label, service = service.name(), label));
+    Some(finding.run(cx.manager("docker node inspect --format '{{.Spec.Labels}}' $(docker node ls -q)")))
+}
+
 pub(super) fn placement(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let hosts: BTreeSet<_> = alive(cx, service).into_iter().filter_map(|task| Some(&cx.host_of(task)?.name)).collect();
     let cause = match placement_flags(service) {
@@ -223,6 +239,43 @@ pub(super) fn placement(cx: &Context<'_>, service: &Service) -> Option<Finding> 
     let nodes = (!hosts.is_empty()).then(|| t!(evidence_runs_on, service = service.name(), nodes = some_of(hosts)));
     let mut changes = edits(cx, service).filter(|(_, [old, new])| placement_flags(old) != placement_flags(new));
     Some(setting(cx, service, cause).fact(nodes).fact(changes.next().and_then(|(edit, _)| change::evidence(cx, edit))))
+}
+
+/// What a spec puts into a container, besides the files of its image.
+pub(super) fn mounted_files(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let spec = &service.spec.task.api.container_spec;
+    let mut flags = Vec::new();
+    for secret in &spec.secrets {
+        flags.push(format!("--secret source={},target={}", secret.name, absolute("/run/secrets", &secret.file.name)));
+    }
+    for config in &spec.configs {
+        flags.push(format!("--config source={},target={}", config.name, absolute("/", &config.file.name)));
+    }
+    for mount in &spec.mounts {
+        flags.push(format!("--mount type={},source={},target={}", mount.kind, mount.source, mount.target));
+    }
+    let cause = t!(cause_files_from_spec, service = service.name(), flags = flags.join(" "), count = flags.len());
+    Some(setting(cx, service, cause))
+}
+
+/// What each request costs in a service that has one in progress or traced: CPU time under its limit, and its server's own delay.
+pub(super) fn service_time(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    super::request::recent(cx).find(|trace| super::request::is_target(cx, trace, service))?;
+    let (_, container) = cx.running(service).into_iter().next()?;
+    let profile = &container.contents.server.cpu;
+    let name = service.name();
+    let mut causes = Vec::new();
+    if let Some(time) = &profile.per_request {
+        let limits = service.spec.task.api.resources.as_ref().and_then(|resources| resources.limits.as_ref());
+        let limit = limits.map(|limits| limits.nano_cpus).filter(|limit| *limit > 0);
+        causes.push(t!(cause_request_cpu, service = name, time = &*time.text));
+        causes.extend(limit.map(|limit| t!(cause_cpu_limited, limit = (limit as f64 / 1e9).to_string())));
+    }
+    causes.extend(profile.concurrency.map(|count| t!(cause_request_concurrency, service = name, count)));
+    if container.behaviour.answers_after > USUAL_ANSWER {
+        causes.push(t!(cause_request_delay, service = name, time = container.behaviour.answers_after));
+    }
+    (!causes.is_empty()).then(|| setting(cx, service, Text::join(causes, " ")))
 }
 
 pub(super) fn published_port(cx: &Context<'_>, port: u16) -> Option<Finding> {
@@ -266,6 +319,13 @@ pub(super) fn last_node_edit(cx: &Context<'_>) -> Option<Finding> {
             t!(cause_node_changed, node = cx.name(new.host), time = edit.at, command = change::typed_line(cx, edit)?);
         Some(Finding::note(cause).setting(cx.manager("docker node ls")))
     })
+}
+
+/// When, and by which command, a node was last promoted or demoted. That decides the size of the quorum ever after.
+pub(super) fn last_role_change(cx: &Context<'_>) -> Option<Text> {
+    let mut edits = cx.world.env.edits();
+    let edit = edits.find(|edit| matches!(&edit.what, Edited::Node { old, new } if old.spec.role != new.spec.role))?;
+    Some(t!(evidence_role_changed, time = edit.at, command = change::typed_line(cx, edit)?))
 }
 
 /// The service that reserves the most CPU or memory.

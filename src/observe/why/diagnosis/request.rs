@@ -246,6 +246,11 @@ pub(super) fn is_target(cx: &Context<'_>, trace: &RequestTrace, service: &Servic
     }
 }
 
+/// Whether a request has failed, or still waits because its packets are dropped.
+pub(super) fn is_lost(cx: &Context<'_>, trace: &RequestTrace) -> bool {
+    has_failed(trace) || (trace.outcome.is_none() && attempt(cx, trace).is_some_and(|it| it.cause().is_some()))
+}
+
 fn attempt<'a>(cx: &Context<'a>, trace: &RequestTrace) -> Option<Attempt<'a>> {
     let Target::Address(address, port) = trace.to else { return None };
     let steps = cx.world.env.requests().paths(trace.number).last()?;
@@ -267,7 +272,7 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
         .parts
         .iter()
         .filter_map(|(url, number)| Some((url, cx.world.env.requests().request_trace(Some(*number), cx.world.now())?)));
-    if let Some((url, part)) = parts.clone().find(|(_, part)| has_failed(part)).filter(|_| has_failed(trace)) {
+    if let Some((url, part)) = parts.clone().find(|(_, part)| is_lost(cx, part)).filter(|_| has_failed(trace)) {
         let server = client(cx, &part)
             .and_then(|(_, container)| cx.owner(container))
             .map(|service| Text::from(&**service.name()));

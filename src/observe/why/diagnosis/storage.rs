@@ -127,6 +127,30 @@ pub(super) fn lost_data(cx: &Context<'_>, service: &Service) -> Option<Finding> 
     Some(Finding { is_data_loss: true, ..finding }.run(cx.list_tasks(service)))
 }
 
+/// A server that is still starting has opened another database. The history records that only when clients can reach it.
+pub(super) fn opens_other_database(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    cx.tasks(service).filter(|task| task.desired == TaskState::Running).find_map(|task| {
+        let host = cx.host_of(task)?;
+        let open = host.engine.database_of(cx.container_of(task).filter(|container| container.runs())?)?;
+        let History { expected, latest, .. } = cx.world.env.databases.of(task)?;
+        if [expected, latest].iter().any(|known| known.database.identity == open.identity) {
+            return None;
+        }
+        let origin = cx.name(latest.host);
+        let finding = match &latest.database.source {
+            // Only the user can have replaced it there.
+            Some(_) if latest.host == host.id && latest.database.path == open.path => return None,
+            Some(source) => {
+                Finding::warning(t!(cause_data_elsewhere, service = service.name(), node = host.name, source, origin))
+                    .advise(t!(next_return_to_data, source, origin))
+            }
+            None => Finding::warning(t!(cause_data_lost, service = service.name(), node = host.name, origin))
+                .advise(t!(next_keep_data)),
+        };
+        Some(Finding { is_data_loss: true, ..finding }.run(cx.list_tasks(service)))
+    })
+}
+
 /// Says where lost data can still be copied from. An anonymous volume lasts as long as its task's container.
 fn anonymous_copy(cx: &Context<'_>, opening: &Opening) -> Option<Text> {
     let path = opening.database.path.as_ref()?;
