@@ -6,6 +6,7 @@ use super::text::listed;
 use crate::drill::experiment::Kind;
 use crate::drill::fix::is_eligible;
 use crate::drill::measure::Harm;
+use crate::drill::service::Service;
 use crate::engine::Duration;
 use serde::Serialize;
 use std::cmp::Reverse;
@@ -18,6 +19,7 @@ pub(super) const INDUCED: &str = "*";
 const AT_RISK: &str = "may strand data";
 const WAITS: &str = "waits for node";
 const PARTIAL: &str = "partly tested";
+const WITHOUT_TRAFFIC: &str = "running";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Column {
@@ -73,7 +75,7 @@ pub(super) struct GridCell {
     /// The same in about 16 characters.
     #[serde(skip)]
     pub short: String,
-    /// That with the length of an outage, for which it may have had no room.
+    /// That with the outage, for which it may have had no room.
     #[serde(skip)]
     pub timed: String,
     #[serde(skip)]
@@ -174,7 +176,7 @@ impl Report<'_> {
 
     /// A harm to data and an outage, abbreviated. `None` unless the service was down.
     fn with_outage(&self, loss: &str, clients: &Outcome, column: Column) -> Option<String> {
-        let outage = if is_lasting(clients) { "down".to_owned() } else { self.outage_text(clients, column)? };
+        let outage = if is_lasting(clients) { "stays down".to_owned() } else { self.outage_text(clients, column)? };
         Some(format!("{loss}, {outage}{}", mark(clients)))
     }
 
@@ -213,25 +215,30 @@ impl Report<'_> {
         let timed = both.unwrap_or_else(|| first.clone());
         // Operators first ask what a lost node costs, and whether an outage ends.
         let needs_outage = column == Column::NodeLost || clients.is_some_and(is_lasting);
-        let short = if needs_outage { timed.clone() } else { first.clone() };
+        let short = if needs_outage { timed.replace(", stays down", ", down") } else { first.clone() };
         let worst = caused.max(permanent.last().copied()).max(clients.map(|it| it.effect));
         let least = if is_at_risk { GridTone::Warn } else { GridTone::Brief };
         let tone = worst.map_or(least, GridTone::of).max(least);
         GridCell { tone, lines, short, timed, worst }
     }
 
+    /// Whether nothing keeps a service on the node that has its data.
+    pub(super) fn is_unpinned(&self, service: &Service) -> bool {
+        let nodes = self.drill.cluster.hosts.iter().filter(|host| is_eligible(host, service)).count();
+        nodes > 1 && service.has_local_data() && service.replicas() == Some(1) && !service.facts.clustered
+    }
+
     /// Whether a service that can leave its data behind got a new task. Where that starts is a matter of chance.
     fn may_strand_data(&self, name: &str, column: Column) -> bool {
-        let Some(service) = self.drill.stack.services.iter().find(|it| it.name == name) else { return false };
-        let nodes = self.drill.cluster.hosts.iter().filter(|host| is_eligible(host, service)).count();
-        let is_unpinned =
-            nodes > 1 && service.has_local_data() && service.replicas() == Some(1) && !service.facts.clustered;
+        let is_unpinned = self.drill.stack.services.iter().any(|it| it.name == name && self.is_unpinned(it));
         self.results.was_replaced(name, column)
             && (is_unpinned || self.results.suffering(Effect::DataLeftBehind).any(|other| other == name))
     }
 
     fn unharmed_cell(&self, service: &str, column: Column) -> GridCell {
-        if !self.rows.iter().any(|row| row.service == service && Column::of(row.kind) == column) {
+        let rows =
+            Vec::from_iter(self.rows.iter().filter(|row| row.service == service && Column::of(row.kind) == column));
+        if rows.is_empty() {
             return GridCell::plain(GridTone::Muted, "not measured");
         }
         let is_stuck = self.entries.iter().any(|it| it.finding.service == service && it.finding.id == "update-stuck");
@@ -241,6 +248,10 @@ impl Report<'_> {
         // The experiments that were left out may be those that hit its node.
         if self.is_partial(column) {
             return GridCell::plain(GridTone::Muted, PARTIAL);
+        }
+        // With clients, it might have failed some of them.
+        if rows.iter().all(|row| row.requests.1 == 0) {
+            return GridCell::plain(GridTone::Muted, WITHOUT_TRAFFIC);
         }
         GridCell::plain(GridTone::Good, "up")
     }
@@ -255,6 +266,7 @@ impl Report<'_> {
         let lines = Vec::from_iter(rows.iter().flat_map(|(_, cells)| cells).flat_map(|cell| &cell.lines));
         for (term, note) in [
             (Effect::DataLeftBehind.words(), "Stranded data stays in a volume that the new task lacks."),
+            (WITHOUT_TRAFFIC, "\"Running\" kept a task, but the drill sent it no requests."),
             (PARTIAL, "\"Partly tested\" was up in the experiments that you selected."),
         ] {
             notes.extend(lines.iter().any(|line| *line == term).then(|| note.to_owned()));

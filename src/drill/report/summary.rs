@@ -40,6 +40,14 @@ impl Grid {
         [self.columns[index].to_uppercase()].into_iter().chain(cells).collect()
     }
 
+    /// Whether some of its `lines`, which start with the header, lack the length of an outage.
+    fn omits_outage(&self, lines: &[String]) -> bool {
+        self.rows.iter().zip(&lines[1..]).any(|((_, cells), line)| {
+            let times = cells.iter().filter(|cell| cell.timed.contains('\u{a0}')).count();
+            line.split(' ').filter(|word| word.trim_end_matches([',', '*']) == "s").count() < times
+        })
+    }
+
     /// One line for each service. A column has the fullest form of its cells that fits.
     fn to_lines(&self, width: usize) -> Vec<String> {
         let mut names = vec!["WORST CASE".to_owned()];
@@ -95,6 +103,9 @@ impl Report<'_> {
         if !rows.iter().any(|row| row.contains(INDUCED)) {
             grid.notes.retain(|note| !note.starts_with(INDUCED));
         }
+        if grid.omits_outage(&rows) {
+            grid.notes.push("--verbose has the outages for which a cell has no room.".into());
+        }
         let mut notes = self.wrapped(grid.notes.clone());
         if !notes.is_empty() && rows.len() + notes.len() + closing.len() >= SCREEN_LINES {
             notes = self.wrapped([grid.notes.join(" ")]);
@@ -115,12 +126,19 @@ impl Report<'_> {
         losses.into_iter().chain(overlaps).reduce(|first, second| format!("{first}, and {second}"))
     }
 
+    /// The data that only the choice of experiments or the placement has spared, as a clause.
+    fn risk_to_data(&self) -> Option<String> {
+        let measured = self.drill.stack.services.iter().filter(|it| self.rows.iter().any(|row| row.service == it.name));
+        let names = listed(measured.filter(|service| self.is_unpinned(service)).map(|service| service.name.as_str()))?;
+        Some(format!("a new task of {names} may start on a node without its data"))
+    }
+
     /// What a pass says about the stack. `None` after a failure.
     pub(super) fn meaning(&self) -> Option<String> {
         if !self.passed() {
             return None;
         }
-        if let Some(harm) = self.harm_to_data() {
+        if let Some(harm) = self.harm_to_data().or_else(|| self.risk_to_data()) {
             return Some(format!("Passed, although {harm}."));
         }
         let impacts: Vec<&str> = self.fail_on.iter().map(|impact| impact.name()).collect();
@@ -156,7 +174,9 @@ impl Report<'_> {
         } else if let Some(entry) = by_hand.or(ranked.first()) {
             let subject = if entry.finding.service.is_empty() { "the stack" } else { &entry.finding.service };
             let place = if by_hand.is_none() && is_brief { "that --verbose gives" } else { "above" };
-            format!("follow the advice {place} for {subject}")
+            let has_patch = !self.is_patch_requested && !self.patched().is_empty();
+            let others = if has_patch { ", and add --patch FILE for other fixes" } else { "" };
+            format!("follow the advice {place} for {subject}{others}")
         } else if self.drill.untested.iter().any(|it| it.reason.remedy().is_some()) {
             "supply what was not tested, as the top of this report describes".into()
         } else if self.drill.previous.is_some() {

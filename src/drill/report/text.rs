@@ -76,7 +76,7 @@ fn by_rule<'a>(findings: impl IntoIterator<Item = &'a Finding>) -> Option<String
             "no-rollback" => format!("A bad release of {names} is not rolled back."),
             "single-point-of-failure" => format!("One lost node interrupts {names}."),
             "update-downtime" => format!("An update interrupts {names}."),
-            "failed-requests" => format!("An update fails some requests to {names}."),
+            "failed-requests" => format!("Requests to {names} fail in an update."),
             "rollback-downtime" => format!("A bad release interrupts {names} until it is rolled back."),
             _ => format!("{} ({names}).", group[0].rule().summary.trim_end_matches('.')),
         });

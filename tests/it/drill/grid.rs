@@ -89,6 +89,26 @@ fn a_standing_problem_displaces_neither_a_lasting_outage_nor_a_risk() {
 }
 
 #[test]
+fn a_service_without_traffic_is_not_green() {
+    let stack = "services: { quiet: { image: shop/a, deploy: { replicas: 2 } }, web: { image: nginx, ports: ['80:80'], healthcheck: { test: 'curl -f localhost', interval: 2s }, deploy: { replicas: 2, update_config: { order: start-first } } } }";
+    let grid = &outline(&[("stack.yml", stack)], "update")["grid"];
+    for row in grid["rows"].as_array().unwrap() {
+        assert_eq!(row[1][0]["tone"], if row[0] == "web" { "good" } else { "muted" }, "{grid}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_pass_admits_data_that_only_luck_has_spared() {
+    let sandbox = cases("spared");
+    sandbox.write("a.yml", "services: { db: { image: 'mongo:7', volumes: ['rows:/data/db'] } }\nvolumes: { rows: {} }");
+    for only in ["node-loss", "update", "quorum"] {
+        let text = sandbox.ok(&format!("drill a.yml --managers 1 --workers 2 --only {only} --seeds 1..1"), "");
+        assert!(compiled("(?m)^Passed.* db .*data").is_match(&text), "{text}");
+    }
+}
+
+#[test]
 fn a_cache_is_offered_a_rollback_and_a_store_is_not() {
     let stack = "services: { cache: { image: 'redis:7' }, store: { image: 'redis:7', volumes: ['rows:/data'] } }\nvolumes: { rows: {} }";
     let found = ids(&report(stack, "broken"));
