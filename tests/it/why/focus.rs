@@ -74,7 +74,10 @@ fn a_check_on_data_fails_on_the_data_even_while_the_new_server_starts() {
     let sandbox = Sandbox::empty("focus-data");
     let check = r#"from = '25s', always = 'databases("web").all(d, d in before(databases("web")))'"#;
     let drain = "docker node update --availability drain $(docker service ps --format '{{.Node}}' web)";
-    for image in ["-e MYSQL_ROOT_PASSWORD=a mysql:8", "--health-cmd true --health-interval 3s -e MYSQL_ROOT_PASSWORD=a mariadb:11"] {
+    for image in [
+        "-e MYSQL_ROOT_PASSWORD=a mysql:8",
+        "--health-cmd true --health-interval 3s -e MYSQL_ROOT_PASSWORD=a mariadb:11",
+    ] {
         let answer = explain(&sandbox, &format!("--mount src=rows,dst=/var/lib/mysql {image}"), drain, check);
         assert!(answer.split("Evidence:").next().unwrap().contains("rows"), "{answer}");
     }
@@ -104,6 +107,20 @@ fn an_event_before_the_period_is_no_answer() {
     let check = r#"from = '1m', always = 'tasks.filter(t, t.service == "web").size() == 4'"#;
     let answer = explain(&Sandbox::empty("focus-period"), "--replicas 3 nginx", then, check);
     assert!(answer.contains("--force") && !answer.contains("drain"), "{answer}");
+}
+
+#[test]
+fn a_lookup_of_an_alias_names_the_networks_that_have_it() {
+    let sandbox = Sandbox::empty("focus-alias");
+    for networks in ["name=back,alias=db", "name=back,alias=db --network front"] {
+        let script = format!(
+            "for name in front back; do docker network create -d overlay $name; done
+docker service create -q --name store --network {networks} nginx; docker service create -q --name app --network front nginx
+docker exec $(docker ps -qf name=app) curl db; why request"
+        );
+        let answer = unwrapped(&sandbox.run("shell --managers 1 --workers 0", &script).stdout);
+        assert!(answer.contains("(db: back; client: front)"), "{answer}");
+    }
 }
 
 #[test]

@@ -284,8 +284,10 @@ fn of_lookup(cx: &Context<'_>, task: &str, name: &str) -> Option<Finding> {
     let Some((host, container)) = running.first() else { return service::reason(cx, client) };
     let finding = names::unresolved(cx, &names::Client::of(cx, host, container), name);
     let finding = finding.or_else(|| names::resolved(cx, client, name))?;
-    let owner = cx.services().find(|service| names::has_name(cx, service, name));
-    Some(finding.fact(owner.and_then(|owner| obeyed::last_network_edit(cx, owner))))
+    Some(match cx.services().find(|service| names::has_name(cx, service, name)) {
+        Some(owner) => finding.fact(obeyed::last_network_edit(cx, owner)),
+        None => obeyed::with_removed_alias(cx, finding, name),
+    })
 }
 
 /// Only the count of a global service depends on the nodes that it avoids.

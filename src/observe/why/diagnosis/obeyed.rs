@@ -3,7 +3,7 @@
 use super::context::Context;
 use super::finding::{Finding, some_of};
 use super::replicas::Replicas;
-use super::{change, node, ports};
+use super::{change, names, node, ports};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::why::rollout::is_outdated;
@@ -24,7 +24,7 @@ const MAX_EDITS: usize = 3;
 const USUAL_ANSWER: Duration = Duration::from_millis(10);
 
 fn setting(cx: &Context<'_>, service: &Service, cause: Text) -> Finding {
-    Finding::note(cause).setting(cx.inspect(service))
+    Finding::note(cause).setting(cx.inspect(service)).advise(t!(next_obeyed_setting))
 }
 
 /// The settings of the update or rollback that is under way, and the word with which their flags start.
@@ -310,6 +310,17 @@ pub(super) fn last_network_edit(cx: &Context<'_>, service: &Service) -> Option<T
     let (edit, _) =
         edits(cx, service).find(|(_, [old, new])| old.spec.task.api.networks != new.spec.task.api.networks)?;
     change::evidence(cx, edit)
+}
+
+/// Adds to a finding about an unknown name that an update has taken it from a service.
+pub(super) fn with_removed_alias(cx: &Context<'_>, finding: Finding, name: &str) -> Finding {
+    let mut all = cx.services().flat_map(|service| edits(cx, service));
+    match all.find(|(_, [old, new])| names::has_name(cx, old, name) && !names::has_name(cx, new, name)) {
+        Some((edit, [_, new])) => {
+            finding.after(t!(cause_alias_removed, name, service = new.name())).fact(change::evidence(cx, edit))
+        }
+        None => finding,
+    }
 }
 
 pub(super) fn last_node_edit(cx: &Context<'_>) -> Option<Finding> {

@@ -123,7 +123,8 @@ pub(super) fn lost_data(cx: &Context<'_>, service: &Service) -> Option<Finding> 
             (None, None) => Finding::warning(cause).advise(t!(next_keep_data)),
         }
     };
-    let finding = finding.fact(t!(evidence_database_since, time = latest.at)).fact(anonymous_copy(cx, expected));
+    let finding =
+        finding.fact(t!(evidence_database_since, service = name, time = latest.at)).fact(anonymous_copy(cx, expected));
     Some(Finding { is_data_loss: true, ..finding }.run(cx.list_tasks(service)))
 }
 

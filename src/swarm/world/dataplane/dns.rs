@@ -125,21 +125,18 @@ pub(crate) fn lookup_failure(hosts: &[Arc<Host>], env: &Env, from: RequestSource
         return (location, t!(why_dns_daemon_down, node = host.name));
     }
     let name = name.strip_prefix("tasks.").unwrap_or(name);
-    let is_task = |container: &&Container| {
-        container.runs() && container.task().is_some_and(|task| task.service_name.eq_ignore_ascii_case(name))
-    };
-    let mut tasks =
-        hosts.iter().flat_map(|host| host.engine.containers.values().filter(is_task).map(move |c| (host, c)));
-    let Some((task_host, task)) = tasks.next() else {
+    let mut owners = Vec::new();
+    for host in hosts {
+        for task in host.engine.containers.values().filter(|container| container.runs()) {
+            let Some(networks) = networks_with_name(host, task, name) else { continue };
+            let shared = networks.iter().any(|network| nets.iter().any(|net| net.network == **network));
+            owners.push((shared, host, task, networks));
+        }
+    }
+    // Several stacks may use one alias, and the client means the one on its own network.
+    let Some((shared, task_host, task, task_networks)) = owners.into_iter().min_by_key(|(shared, ..)| !shared) else {
         return (location, t!(why_dns_no_tasks, name));
     };
-    let task_networks: Vec<&Arc<str>> = task_host
-        .engine
-        .places(task)
-        .filter(|location| !location.network.spec.ingress && !location.network.is_node_local())
-        .map(|location| location.network.name())
-        .collect();
-    let shared = task_networks.iter().any(|network| nets.iter().any(|net| net.network == **network));
     let list = |names: Vec<&str>| if names.is_empty() { t!(why_dns_none) } else { Text::join(names, ", ") };
     let reason = if !shared {
         let (task_names, client_names) =
@@ -153,6 +150,22 @@ pub(crate) fn lookup_failure(hosts: &[Arc<Host>], env: &Env, from: RequestSource
         t!(why_dns_not_ready, name)
     };
     (location, reason)
+}
+
+/// The overlay networks on which a name refers to a task's container. `None` unless it is its service's name or an alias.
+fn networks_with_name<'a>(host: &'a Host, container: &'a Container, name: &str) -> Option<Vec<&'a Arc<str>>> {
+    let task = container.task()?;
+    let is_service_name = task.service_name.eq_ignore_ascii_case(name);
+    let attachments = task.spec.api.networks.iter();
+    let aliased =
+        Vec::from_iter(attachments.filter(|it| it.aliases.iter().any(|alias| alias.eq_ignore_ascii_case(name))));
+    if !is_service_name && aliased.is_empty() {
+        return None;
+    }
+    let networks = host.engine.places(container).map(|location| &location.network);
+    let overlays = networks.filter(|network| !network.spec.ingress && !network.is_node_local());
+    let named = overlays.filter(|network| is_service_name || aliased.iter().any(|it| it.target == network.id.text()));
+    Some(named.map(|network| network.name()).collect())
 }
 
 /// Resolves a name on a user-defined bridge.
