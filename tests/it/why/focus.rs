@@ -84,6 +84,15 @@ fn a_check_on_data_fails_on_the_data_even_while_the_new_server_starts() {
 }
 
 #[test]
+fn a_check_on_files_leads_with_what_keeps_new_tasks_from_starting() {
+    let create = "--replicas 3 --replicas-max-per-node 1 --update-order start-first nginx";
+    let then = "printf new | docker secret create pw -; docker service update -d --secret-add pw web";
+    let check = r#"at = '1m', check = 'truth.containers.all(c, "/run/secrets/pw" in c.files)'"#;
+    let answer = explain(&Sandbox::empty("focus-files-stuck"), create, then, check);
+    assert!(answer.split("Evidence:").next().unwrap().contains("start-first"), "{answer}");
+}
+
+#[test]
 fn a_spec_whose_edit_is_forgotten_is_not_called_unchanged() {
     let sandbox = Sandbox::empty("focus-forgotten");
     let check = "at = '2m', check = 'services[\"web\"].ports.size() == 0'";

@@ -51,14 +51,9 @@ fn rules(aspect: Aspect) -> &'static [Rule] {
             storage::separate_volumes,
         ],
         Aspect::Exit => &[configuration::last_stop_killed, last_exit, failure::killed],
-        Aspect::Files => &[
-            obeyed::failure_action,
-            obeyed::pace,
-            update::status,
-            storage::lost_data,
-            storage::separate_volumes,
-            obeyed::mounted_files,
-        ],
+        Aspect::Files => {
+            &[obeyed::failure_action, obeyed::pace, update::status, storage::lost_data, storage::separate_volumes]
+        }
         Aspect::Release => &[
             obeyed::failure_action,
             obeyed::pace,
@@ -212,6 +207,10 @@ fn of_name(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Vec<Finding
         findings.extend(apply(cx, service, rules(*aspect)));
     }
     findings.append(&mut faults);
+    // What a new task would get explains nothing while a fault keeps it from starting.
+    if cx.focus.asks_about(Aspect::Files) {
+        findings.extend(obeyed::mounted_files(cx, service));
+    }
     findings.sort_by_key(|finding| finding.severity > Severity::Error && is_symptom(finding));
     if let Some(first) = findings.first_mut().filter(|_| matches!(object, Object::Service(_))) {
         first.evidence.splice(..0, obeyed::lagging_count(cx, service).map(Line::Detail));
