@@ -222,7 +222,7 @@ notes: Array<string>, };
 
 export type GridCell = { tone: GridTone,
 /**
- * The most harmful first.
+ * The most harmful first, and last what is wrong without any disruption.
  */
 lines: Array<string>, };
 
