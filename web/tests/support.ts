@@ -104,8 +104,12 @@ export async function openSandbox(page: Page, address = "#sandbox") {
 /** Skips to the next stop of a presentation. */
 export async function nextStop(page: Page, stop: number) {
   await page.keyboard.press("PageDown");
-  // The page itself presses the key again. During a round trip the animation could end, and the key would pass the stop.
-  await page.locator("#lab:not([data-state=busy])").evaluate((lab) => {
+  // A second key skips the animation. The page presses it between two ticks, because during a round trip
+  // the lab could become busy again, or reach the stop, which the key would then pass.
+  await page.locator("#lab").evaluate(async (lab) => {
+    while (lab.getAttribute("data-state") === "busy") {
+      await new Promise((changed) => new MutationObserver(changed).observe(lab, { attributeFilter: ["data-state"] }));
+    }
     if (lab.getAttribute("data-state") === "running") dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown" }));
   });
   await expect(page.locator(".slide")).toHaveAttribute("data-stop", String(stop));
