@@ -76,6 +76,7 @@ cause_data_elsewhere = { $service } runs without its data: it has opened another
 cause_folder_unmounted = { $service } keeps its data in { $path }, where nothing is mounted. The data will be lost when its task is replaced.
 cause_folder_unknown = Not tested: whether the mounts of { $service } hold its data. swarmlab does not know its data folder.
 cause_stray_container = A container of { $service } runs on { $node } although its task has ended, as after `docker restart`. Swarm no longer manages it.
+evidence_volume_elsewhere = The volume { $volume } is mounted at { $path }, but the data is in { $folder }.
 evidence_database_since = { $service } has had its new database open since { $time }.
 next_return_to_data = Run it on { $origin } with its earlier mount, or copy the data. If you no longer need the data, remove `{ $source }` there.
 next_restore_backup = Restore a backup. To start afresh instead, remove the service and create it again.

@@ -191,6 +191,7 @@ cause_pending_reserved = { $task } is Pending because it reserves { $amount }, a
 cause_pending_no_node = Every node that { $service } could use is down, drained or paused.
 cause_pending_pinned = The constraints of { $service } allow only { $nodes }.
 cause_no_rebalancing = { $service } is spread unevenly ({ $few } on { $node }, { $many } on { $other }) because Swarm places a task once and never moves it to a node that joins or returns later.
+next_spread_by_force = `docker service update --force { $service }` would spread its tasks, but it restarts them, which can fail requests.
 next_may_spread = No repair is needed. A forced update of { $service } would spread its tasks, but it restarts them, which can fail requests.
 cause_empty_node = { $node } has no replicas because Swarm does not rebalance: it places a task once and never moves it to a node that joins or returns later.
 cause_fails_constraint = That node does not satisfy the constraint { $constraint }.

@@ -72,6 +72,7 @@ cause_data_elsewhere = { $service } работает без своих данн�
 cause_folder_unmounted = { $service } хранит данные в { $path }, куда ничего не смонтировано. При замене задачи данные пропадут.
 cause_folder_unknown = Не проверено, хранит ли { $service } данные в своих томах: swarmlab не знает его каталог данных.
 cause_stray_container = Контейнер { $service } работает на { $node }, хотя его задача завершилась, как после `docker restart`. Swarm им больше не управляет.
+evidence_volume_elsewhere = Том { $volume } смонтирован в { $path }, а данные лежат в { $folder }.
 evidence_database_since = { $service } работает с новой базой данных с момента { $time }.
 next_return_to_data = Запустите сервис на { $origin } с прежним монтированием или скопируйте данные. Если они больше не нужны, удалите там `{ $source }`.
 next_restore_backup = Восстановите резервную копию. Чтобы начать с нуля, удалите сервис и создайте его заново.

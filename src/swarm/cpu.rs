@@ -16,9 +16,12 @@ pub(crate) use server::{Cgroup, Server, ServiceTimes};
 
 use crate::engine::{Duration, Time};
 use crate::swarm::object::ContainerId;
+use std::cmp::Reverse;
 
 /// One core, in nanocores.
 pub(crate) const CORE: i64 = 1_000_000_000;
+/// A container that wants less than this is not worth naming as a competitor.
+const BUSY: i64 = CORE / 10;
 
 /// What a container has used and what it is working on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -104,6 +107,22 @@ impl HostCpu {
             }
             level = next;
         }
+    }
+
+    /// The busy containers beside a server, the busiest first. Empty unless they would slow down its requests now.
+    pub(crate) fn competitors(&self, container: ContainerId) -> Vec<ContainerId> {
+        let Some(own) = self.server(container) else { return Vec::new() };
+        let wanted = own.busy_demand().min(self.capacity);
+        let mut others = Vec::from_iter(self.servers.iter().filter(|other| other.container != container));
+        // When it has all that it wants, each of the others may have as much for its weight.
+        let claimed: i64 =
+            others.iter().map(|other| other.demand().min(wanted * other.cgroup.weight / own.cgroup.weight)).sum();
+        if wanted + claimed <= self.capacity {
+            return Vec::new();
+        }
+        others.retain(|other| other.demand() >= BUSY);
+        others.sort_by_key(|other| Reverse(other.demand()));
+        others.iter().map(|other| other.container).collect()
     }
 
     /// The next request that will finish computing or waiting, and when.

@@ -26,6 +26,7 @@ mod gap;
 mod group;
 mod harm;
 mod image;
+mod latency;
 mod link;
 mod membership;
 mod names;

@@ -108,7 +108,16 @@ impl Server {
 
     /// The nanocores that it would use on an empty host. A request runs on one thread.
     pub(super) fn demand(&self) -> i64 {
-        let wanted = if self.cgroup.frozen { 0 } else { self.idle + CORE * self.computing.len() as i64 };
+        self.demand_with(self.computing.len())
+    }
+
+    /// Its demand while it computes at least one request.
+    pub(super) fn busy_demand(&self) -> i64 {
+        self.demand_with(self.computing.len().max(1))
+    }
+
+    fn demand_with(&self, requests: usize) -> i64 {
+        let wanted = if self.cgroup.frozen { 0 } else { self.idle + CORE * requests as i64 };
         self.cgroup.limit.map_or(wanted, |limit| wanted.min(limit))
     }
 

@@ -8,6 +8,8 @@ images.bad.exits = { code = 1 }
 images.late.exits = { code = 1, after = '15s' }
 images.slow = { stop = '8s', start = '3s' }
 images.heavy = { cpu = '50ms' }
+images.hog = { cpu_idle = 64.0 }
+images.calm = { cpu_idle = 0.2 }
 images.serial = { answers_after = '200ms', concurrency = 1 }";
 
 fn cases(name: &str) -> Sandbox {
@@ -81,6 +83,79 @@ fn a_check_on_data_fails_on_the_data_even_while_the_new_server_starts() {
         let answer = explain(&sandbox, &format!("--mount src=rows,dst=/var/lib/mysql {image}"), drain, check);
         assert!(answer.split("Evidence:").next().unwrap().contains("rows"), "{answer}");
     }
+}
+
+#[test]
+fn a_neighbour_is_blamed_for_latency_only_if_it_takes_the_cpu() {
+    let sandbox = Sandbox::empty("focus-neighbour");
+    for (neighbour, is_blamed) in [
+        ("--constraint node.hostname==w1 --replicas 8 hog", true),
+        ("--constraint node.hostname==w1 calm", false),
+        ("--constraint node.hostname==w1 --limit-cpu 0.5 hog", false),
+        ("--constraint node.hostname==w2 --replicas 8 hog", false),
+    ] {
+        let then = format!("docker service create -q --name batch {neighbour}; load http://m1/ rate=2/s for=5s");
+        let create = "-p 80:80 --constraint node.hostname==w1 heavy";
+        let answer = explain(&sandbox, create, &then, "at = '1m', check = 'requests.latency_max < 0.02'");
+        assert_eq!(answer.contains("batch."), is_blamed, "{neighbour}: {answer}");
+        assert!(answer.contains("50ms") && !answer.contains("service inspect"), "{answer}");
+    }
+}
+
+#[test]
+fn the_command_for_a_setting_shows_its_value() {
+    let sandbox = Sandbox::empty("focus-review");
+    for (create, then, at) in [
+        ("--restart-delay 47s nginx", "crash web.1", "40s"),
+        ("--stop-grace-period 47s slow", "docker service scale -d web=0", "37s"),
+    ] {
+        let answer = explain(&sandbox, create, then, &format!("at = '{at}', check = 'services[\"web\"].running == 7'"));
+        let Some(command) = compiled(r"docker service inspect .*? web").find(&answer) else { panic!("{answer}") };
+        let script = format!("docker service create -d --name web {create}\n{}", command.as_str());
+        let shown = sandbox.ok("shell --managers 1 --workers 0", &script);
+        assert!(shown.lines().any(|line| line == "47s"), "{answer}\n{shown}");
+    }
+}
+
+#[test]
+fn a_crash_that_has_been_repaired_explains_no_later_shortage() {
+    let sandbox = Sandbox::empty("focus-repaired");
+    let create = "--replicas 2 --replicas-max-per-node 1 nginx";
+    let check = r#"at = '70s', check = 'services["web"].live == 4'"#;
+    for (delay, is_named) in [("1s", false), ("2m", true)] {
+        let then = "crash web.2; wait 20s; docker service scale -d web=4";
+        let answer = explain(&sandbox, &format!("--restart-delay {delay} {create}"), then, check);
+        assert_eq!(answer.contains("web.2"), is_named, "{answer}");
+    }
+}
+
+#[test]
+fn lost_data_names_a_volume_at_the_wrong_path() {
+    let sandbox = Sandbox::empty("focus-wrong-path");
+    let check = r#"from = '25s', always = 'databases("web").all(d, d in before(databases("web")))'"#;
+    for (image, folder) in
+        [("-e POSTGRES_PASSWORD=a postgres:16", "postgresql/data"), ("-e MYSQL_ROOT_PASSWORD=a mysql:8", "mysql")]
+    {
+        let create = format!("--mount src=rows,dst=/srv/db {image}");
+        let answer = explain(&sandbox, &create, "docker service update -d --force web", check);
+        assert!(compiled(&format!("rows .* /srv/db.* /var/lib/{folder}.*Next:")).is_match(&answer), "{answer}");
+    }
+}
+
+#[test]
+fn a_check_that_wants_more_replicas_is_not_told_to_scale_back() {
+    let check = r#"at = '1m', check = 'services["web"].live == 6'"#;
+    let create = "--replicas 2 --replicas-max-per-node 1 nginx";
+    let answer = explain(&Sandbox::empty("focus-scale-up"), create, "docker service scale -d web=6", check);
+    assert!(answer.contains("per-node") && !answer.contains("scale -d web=2"), "{answer}");
+}
+
+#[test]
+fn a_second_container_is_explained_at_the_instant_when_it_starts() {
+    let check = r#"from = '20s', always = 'truth.containers.filter(c, c.service == "web" && c.running).size() <= 1'"#;
+    let then = "partition $(docker service ps --format '{{.Node}}' web)";
+    let answer = explain(&Sandbox::empty("focus-twice"), "--constraint node.role==worker nginx", then, check);
+    assert!(answer.split("Evidence:").next().unwrap().contains("runs twice"), "{answer}");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use super::assessment::{self, Assessment, Level};
 use super::context::Context;
 use super::finding::Finding;
+use super::focus::Aspect;
 use super::harm::{Part, Parts};
 use super::trial::Trials;
 use super::{caution, change, data, network};
@@ -133,6 +134,10 @@ pub(super) fn propose<'a>(
     goal: &Parts,
 ) -> Vec<Candidate<'a>> {
     let mut edits: Vec<&Edit> = trials.cx.world.env.edits().collect();
+    // Asking for fewer replicas hides a shortage, but does not bring the number that a check wants.
+    if trials.cx.focus.asks_about(Aspect::Count) {
+        edits.retain(|edit| !change::is_scale_up(edit));
+    }
     edits.sort_by_key(|edit| match &edit.what {
         Edited::Service { new, .. } => !goal.contains(&Part::Tasks(new.name().clone())),
         _ => false,

@@ -75,6 +75,11 @@ pub(super) fn scaling(old: &Service, new: &Service) -> Option<(u32, u32)> {
     (from != to && !replaces_tasks(old, new) && old.spec.api.labels == new.spec.api.labels).then_some((from, to))
 }
 
+pub(super) fn is_scale_up(edit: &Edit) -> bool {
+    let Edited::Service { old, new } = &edit.what else { return false };
+    scaling(old, new).is_some_and(|(from, to)| from < to)
+}
+
 fn image_name(service: &Service) -> &str {
     familiar(without_digest(&service.spec.task.image))
 }
@@ -146,6 +151,8 @@ pub(super) fn sentence(cx: &Context<'_>, edit: &Edit) -> Option<Text> {
             t!(change_image, service = new.name(), old = image_name(old), new = image_name(new), deploy)
         }
         Edited::Service { old, new } => match scaling(old, new) {
+            // That sentence promises an end of the problem, but no copy has evaluated the condition that was asked about.
+            Some(_) if !cx.focus.subjects.is_empty() => return None,
             Some((from, to)) => t!(change_scale, service = new.name(), from, to),
             None => t!(change_spec, service = new.name(), deploy, settings = settings(cx, edit, [old, new])),
         },

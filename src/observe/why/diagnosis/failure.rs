@@ -110,8 +110,7 @@ pub(super) fn has_ended_from_outside(cx: &Context<'_>, task: &Task) -> bool {
 
 /// The last task of a service that ended, if that was recent and a command or a fault did it.
 pub(super) fn killed(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let ended = cx.tasks(service).filter(|task| matches!(task.status.state, TaskState::Failed | TaskState::Complete));
-    let task = ended.max_by_key(|task| task.status.applied_at).filter(|task| !cx.ends_of(task).is_empty())?;
+    let task = last_ended(cx, service).filter(|task| !cx.ends_of(task).is_empty())?;
     let is_recent = cx.world.now() - task.status.applied_at < RESTART_REMEMBERED;
     let applies =
         is_recent && !service.spec.mode.is_job() && interrupted(cx, task).is_none() && has_ended_from_outside(cx, task);
@@ -127,6 +126,12 @@ pub(super) fn killed(cx: &Context<'_>, service: &Service) -> Option<Finding> {
         Finding::note(t!(cause_killed, task = name, node = host.name))
     };
     Some(finding.advise(t!(next_events)).run(format!("why {} --events", task.id.text())))
+}
+
+/// The task that has last failed or completed.
+pub(super) fn last_ended<'a>(cx: &Context<'a>, service: &Service) -> Option<&'a Task> {
+    let ended = cx.tasks(service).filter(|task| matches!(task.status.state, TaskState::Failed | TaskState::Complete));
+    ended.max_by_key(|task| task.status.applied_at)
 }
 
 /// Whether a task's container has run, and ended by itself.

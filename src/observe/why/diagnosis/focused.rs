@@ -7,7 +7,7 @@ use super::finding::{Finding, Severity, argument, message_id};
 use super::focus::{Aspect, Subject};
 use super::replicas::Replicas;
 use super::{
-    change, command, configuration, eviction, failure, gap, image, link, names, node, obeyed, overview, placement,
+    change, command, configuration, eviction, failure, gap, image, latency, names, node, obeyed, overview, placement,
     ports, replicas, service, storage, subject_findings, update,
 };
 use crate::i18n::t;
@@ -36,7 +36,7 @@ const SHORTAGE: &[Rule] = &[
     obeyed::undetected_loss,
     last_drain,
     eviction::recent,
-    failure::killed,
+    killed_and_not_replaced,
     next_task,
 ];
 
@@ -127,7 +127,7 @@ fn findings(cx: &Context<'_>, assessment: &Assessment, subject: &Subject) -> Opt
         Subject::Nodes => (String::new(), of_nodes(cx)),
         Subject::Reservations(resource) => (String::new(), vec![obeyed::largest_reservation(cx, resource)?]),
         Subject::Swarm => (String::new(), Vec::new()),
-        Subject::Latency(_) => (String::new(), of_latency(cx)),
+        Subject::Latency(_) => (String::new(), latency::findings(cx)),
         Subject::Requests(step) => {
             let trace = cx.focus.last_failure(cx.world, step.as_deref())?;
             (format!("request {}", trace.number), of_request(cx, &trace))
@@ -143,13 +143,6 @@ fn of_leader(cx: &Context<'_>, assessment: &Assessment) -> Vec<Finding> {
     if let Some(first) = findings.first_mut() {
         first.evidence.extend(obeyed::last_role_change(cx).map(Line::Detail));
     }
-    findings
-}
-
-/// A check may be stricter than the verdict, for which these links and settings are harmless.
-fn of_latency(cx: &Context<'_>) -> Vec<Finding> {
-    let mut findings = Vec::from_iter(cx.poor_links().iter().map(|poor| link::finding(cx, poor)));
-    findings.extend(cx.services().filter_map(|service| obeyed::service_time(cx, service)));
     findings
 }
 
@@ -212,7 +205,7 @@ fn of_name(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Vec<Finding
         findings.extend(obeyed::mounted_files(cx, service));
     }
     findings.sort_by_key(|finding| finding.severity > Severity::Error && is_symptom(finding));
-    if let Some(first) = findings.first_mut().filter(|_| matches!(object, Object::Service(_))) {
+    if let (Some(first), Object::Service(_)) = (findings.first_mut(), &object) {
         first.evidence.splice(..0, obeyed::lagging_count(cx, service).map(Line::Detail));
     }
     findings
@@ -296,6 +289,16 @@ fn skipped_nodes(cx: &Context<'_>, service: &Service) -> Option<Finding> {
 
 fn last_drain(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     replicas::drained_at_once(cx, service, Some(cx.world.now()))
+}
+
+/// A crash says nothing about a shortage once its slot runs again.
+fn killed_and_not_replaced(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let ended = failure::last_ended(cx, service)?;
+    let mut slot = cx.tasks(service).filter(|task| task.name() == ended.name());
+    if slot.any(|task| task.desired == TaskState::Running && task.status.state == TaskState::Running) {
+        return None;
+    }
+    failure::killed(cx, service)
 }
 
 /// What the task that is to fill a slot waits for.

@@ -4,7 +4,6 @@ use super::context::Context;
 use super::finding::{Finding, some_of};
 use super::replicas::Replicas;
 use super::{change, names, node, ports};
-use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::why::rollout::is_outdated;
 use crate::observe::words::docker_name_of;
@@ -20,11 +19,15 @@ use std::collections::BTreeSet;
 
 /// Maximum number of commands that are listed as the source of a spec.
 const MAX_EDITS: usize = 3;
-/// A server that answers within this time is not what makes a request slow.
-const USUAL_ANSWER: Duration = Duration::from_millis(10);
 
 fn setting(cx: &Context<'_>, service: &Service, cause: Text) -> Finding {
-    Finding::note(cause).setting(cx.inspect(service)).advise(t!(next_obeyed_setting))
+    Finding::note(cause).setting(cx.inspect(service)).advise(t!(next_obeyed_spec))
+}
+
+/// For a field of the task template that `docker service inspect --pretty` leaves out.
+fn unlisted_setting(cx: &Context<'_>, service: &Service, cause: Text, field: &str) -> Finding {
+    let format = format!("'{{{{.Spec.TaskTemplate.{field}}}}}'");
+    setting(cx, service, cause).run(cx.manager(&format!("docker service inspect -f {format} {}", service.name())))
 }
 
 /// The settings of the update or rollback that is under way, and the word with which their flags start.
@@ -81,7 +84,8 @@ pub(super) fn restart_delay(cx: &Context<'_>, service: &Service) -> Option<Findi
         Some(ChangeReason::NodeInvalid(old)) => is_on_down_node(cx, cx.tasks(service).find(|task| task.key == old)),
         _ => false,
     })?;
-    Some(setting(cx, service, t!(cause_restart_delay, task = docker_name_of(task), delay)))
+    let cause = t!(cause_restart_delay, task = docker_name_of(task), delay);
+    Some(unlisted_setting(cx, service, cause, "RestartPolicy.Delay"))
 }
 
 fn is_on_down_node(cx: &Context<'_>, task: Option<&Task>) -> bool {
@@ -95,11 +99,8 @@ pub(super) fn slow_stop(cx: &Context<'_>, service: &Service) -> Option<Finding> 
         let is_reachable = cx.host_of(task).is_some_and(|host| node::out_of_contact(cx, host).is_none());
         is_reachable && cx.world.now() - task.meta.updated_at > super::configuration::USUAL_STOP
     })?;
-    Some(setting(
-        cx,
-        service,
-        t!(cause_in_grace_period, task = docker_name_of(task), grace = task.spec.stop_grace_period),
-    ))
+    let cause = t!(cause_in_grace_period, task = docker_name_of(task), grace = task.spec.stop_grace_period);
+    Some(unlisted_setting(cx, service, cause, "ContainerSpec.StopGracePeriod"))
 }
 
 /// Every replica is on one node, which is out of contact.
@@ -256,26 +257,6 @@ pub(super) fn mounted_files(cx: &Context<'_>, service: &Service) -> Option<Findi
     }
     let cause = t!(cause_files_from_spec, service = service.name(), flags = flags.join(" "), count = flags.len());
     Some(setting(cx, service, cause))
-}
-
-/// What each request costs in a service that has one in progress or traced: CPU time under its limit, and its server's own delay.
-pub(super) fn service_time(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    super::request::recent(cx).find(|trace| super::request::is_target(cx, trace, service))?;
-    let (_, container) = cx.running(service).into_iter().next()?;
-    let profile = &container.contents.server.cpu;
-    let name = service.name();
-    let mut causes = Vec::new();
-    if let Some(time) = &profile.per_request {
-        let limits = service.spec.task.api.resources.as_ref().and_then(|resources| resources.limits.as_ref());
-        let limit = limits.map(|limits| limits.nano_cpus).filter(|limit| *limit > 0);
-        causes.push(t!(cause_request_cpu, service = name, time = &*time.text));
-        causes.extend(limit.map(|limit| t!(cause_cpu_limited, limit = (limit as f64 / 1e9).to_string())));
-    }
-    causes.extend(profile.concurrency.map(|count| t!(cause_request_concurrency, service = name, count)));
-    if container.behaviour.answers_after > USUAL_ANSWER {
-        causes.push(t!(cause_request_delay, service = name, time = container.behaviour.answers_after));
-    }
-    (!causes.is_empty()).then(|| setting(cx, service, Text::join(causes, " ")))
 }
 
 pub(super) fn published_port(cx: &Context<'_>, port: u16) -> Option<Finding> {

@@ -19,7 +19,8 @@ fn cores(nanocores: i64) -> String {
     format!("{:.2}", nanocores as f64 / CORE as f64)
 }
 
-fn name(container: &Container) -> String {
+/// The name of its task, if it has one.
+pub(super) fn name(container: &Container) -> String {
     container.task().map_or_else(|| container.name.to_string(), |task| task.name())
 }
 

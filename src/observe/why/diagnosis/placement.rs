@@ -2,6 +2,7 @@
 
 use super::context::Context;
 use super::finding::{Finding, message_id, some_of, some_texts};
+use super::focus::Aspect;
 use super::{caution, data, membership, node};
 use crate::i18n::{Text, t};
 use crate::observe::decision::{self, Placement};
@@ -375,6 +376,8 @@ fn uneven_on(cx: &Context<'_>, service: &Service, host: Option<&Host>) -> Option
 fn spread_again(cx: &Context<'_>, service: &Service, finding: Finding) -> Finding {
     let advice = if caution::keeps_data(cx, service) {
         t!(next_do_not_move, service = service.name())
+    } else if cx.focus.asks_about(Aspect::Placement) {
+        t!(next_spread_by_force, service = service.name())
     } else {
         t!(next_may_spread, service = service.name())
     };

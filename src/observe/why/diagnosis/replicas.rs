@@ -145,8 +145,9 @@ pub(super) fn stray_container(cx: &Context<'_>, service: &Service) -> Option<Fin
 
 fn runs_twice(cx: &Context<'_>, service: &Service, old: &Task) -> Option<Finding> {
     cx.container_of(old).filter(|container| container.runs() && !service.spec.mode.is_by_node())?;
-    let is_replacement = |container: &Container| container.task().is_some_and(|task| task.slot == old.slot);
-    let (other, _) = cx.running(service).into_iter().find(|(_, container)| is_replacement(container))?;
+    // A condition on containers fails before the manager learns that the replacement runs.
+    let mut wanted = cx.tasks(service).filter(|task| task.slot == old.slot && task.desired <= TaskState::Running);
+    let other = cx.host_of(wanted.find(|task| cx.container_of(task).is_some_and(Container::runs))?)?;
     let (host, task) = (cx.host_of(old)?, docker_name_of(old));
     let lead = t!(cause_runs_twice, task, node = host.name, other = other.name);
     let finding = Finding { lead: None, ..node::out_of_contact(cx, host)? }.after(lead);

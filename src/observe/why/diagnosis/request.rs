@@ -272,7 +272,9 @@ pub(super) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
         .parts
         .iter()
         .filter_map(|(url, number)| Some((url, cx.world.env.requests().request_trace(Some(*number), cx.world.now())?)));
-    if let Some((url, part)) = parts.clone().find(|(_, part)| is_lost(cx, part)).filter(|_| has_failed(trace)) {
+    if has_failed(trace)
+        && let Some((url, part)) = parts.clone().find(|(_, part)| is_lost(cx, part))
+    {
         let server = client(cx, &part)
             .and_then(|(_, container)| cx.owner(container))
             .map(|service| Text::from(&**service.name()));

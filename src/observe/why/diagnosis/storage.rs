@@ -115,12 +115,11 @@ pub(super) fn lost_data(cx: &Context<'_>, service: &Service) -> Option<Finding> 
         Finding::warning(t!(cause_data_lost_because, service = name, node, reason)).advise(t!(next_keep_data_by, fix))
     } else {
         let cause = t!(cause_data_lost, service = name, node, origin = cx.name(expected.host));
-        match (&latest.database.source, mount_point(container)) {
+        match &latest.database.source {
             // The user has seen the loss, and has prevented the next one.
-            (Some(_), _) if *losses > 1 => return Some(Finding::note(cause).run(cx.list_tasks(service))),
-            (Some(_), _) => Finding::warning(cause).advise(t!(next_restore_backup)),
-            (None, Some(path)) => Finding::warning(cause).advise(t!(next_keep_data_at, path)),
-            (None, None) => Finding::warning(cause).advise(t!(next_keep_data)),
+            Some(_) if *losses > 1 => return Some(Finding::note(cause).run(cx.list_tasks(service))),
+            Some(_) => Finding::warning(cause).advise(t!(next_restore_backup)),
+            None => with_way_to_keep(Finding::warning(cause), service, container),
         }
     };
     let finding =
@@ -132,7 +131,8 @@ pub(super) fn lost_data(cx: &Context<'_>, service: &Service) -> Option<Finding> 
 pub(super) fn opens_other_database(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     cx.tasks(service).filter(|task| task.desired == TaskState::Running).find_map(|task| {
         let host = cx.host_of(task)?;
-        let open = host.engine.database_of(cx.container_of(task).filter(|container| container.runs())?)?;
+        let container = cx.container_of(task).filter(|container| container.runs())?;
+        let open = host.engine.database_of(container)?;
         let History { expected, latest, .. } = cx.world.env.databases.of(task)?;
         if [expected, latest].iter().any(|known| known.database.identity == open.identity) {
             return None;
@@ -145,11 +145,21 @@ pub(super) fn opens_other_database(cx: &Context<'_>, service: &Service) -> Optio
                 Finding::warning(t!(cause_data_elsewhere, service = service.name(), node = host.name, source, origin))
                     .advise(t!(next_return_to_data, source, origin))
             }
-            None => Finding::warning(t!(cause_data_lost, service = service.name(), node = host.name, origin))
-                .advise(t!(next_keep_data)),
+            None => {
+                let cause = t!(cause_data_lost, service = service.name(), node = host.name, origin);
+                with_way_to_keep(Finding::warning(cause), service, container)
+            }
         };
         Some(Finding { is_data_loss: true, ..finding }.run(cx.list_tasks(service)))
     })
+}
+
+/// Says where to mount a volume, and names one that was probably meant for the data.
+fn with_way_to_keep(finding: Finding, service: &Service, container: &Container) -> Finding {
+    let Some(folder) = mount_point(container) else { return finding.advise(t!(next_keep_data)) };
+    let named = named_volumes(service).find(|named| !named.read_only && named.target != folder);
+    let elsewhere = named.map(|it| t!(evidence_volume_elsewhere, volume = it.source, path = it.target, folder));
+    finding.fact(elsewhere).advise(t!(next_keep_data_at, path = folder))
 }
 
 /// Says where lost data can still be copied from. An anonymous volume lasts as long as its task's container.

@@ -1,0 +1,68 @@
+//! Why requests are slow. A check may be stricter than the verdict, for which these causes are harmless.
+
+use super::context::Context;
+use super::finding::{Finding, some_of};
+use super::{link, overload, request};
+use crate::engine::Duration;
+use crate::i18n::{Text, t};
+use crate::swarm::daemon::engine::Container;
+use crate::swarm::object::Service;
+use crate::swarm::world::Host;
+
+/// A server that answers within this time is not what makes a request slow.
+const USUAL_ANSWER: Duration = Duration::from_millis(10);
+
+pub(super) fn findings(cx: &Context<'_>) -> Vec<Finding> {
+    let mut findings = Vec::from_iter(cx.poor_links().iter().map(|poor| link::finding(cx, poor)));
+    findings.extend(cx.services().filter_map(|service| service_time(cx, service)));
+    findings
+}
+
+/// What each request costs in a service that has one in progress or traced.
+fn service_time(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    request::recent(cx).find(|trace| request::is_target(cx, trace, service))?;
+    let running = cx.running(service);
+    let (host, container) = *running.first()?;
+    let profile = &container.contents.server.cpu;
+    let name = service.name();
+    let limit = container.limits().map(|limits| limits.nano_cpus).filter(|limit| *limit > 0);
+    let mut causes = Vec::new();
+    if let Some(time) = &profile.per_request {
+        causes.push(t!(cause_request_cpu, service = name, time = &*time.text));
+        causes.extend(limit.map(|limit| t!(cause_cpu_limited, limit = (limit as f64 / 1e9).to_string())));
+    }
+    causes.extend(profile.concurrency.map(|count| t!(cause_request_concurrency, service = name, count)));
+    if container.behaviour.answers_after > USUAL_ANSWER {
+        causes.push(t!(cause_request_delay, service = name, time = container.behaviour.answers_after));
+    }
+    if causes.is_empty() {
+        return None;
+    }
+    let finding = Finding::note(Text::join(causes, " "));
+    if profile.per_request.is_none() {
+        return Some(finding.advise(t!(next_image_times)).run(cx.list_tasks(service)));
+    }
+    for (host, container) in running {
+        if let Some(shortage) = shared_cpu(cx, host, container) {
+            return Some(finding.after(shortage).advise(t!(next_overload_neighbour)).run(stats(cx, host)));
+        }
+    }
+    let advice = if limit.is_some() { t!(next_overload_limit) } else { t!(next_cpu_use) };
+    Some(finding.advise(advice).run(stats(cx, host)))
+}
+
+fn stats(cx: &Context<'_>, host: &Host) -> Option<String> {
+    cx.docker_on(host, "docker stats --no-stream")
+}
+
+/// Names the containers that leave a task too little CPU, unless all of them are its own service's.
+fn shared_cpu(cx: &Context<'_>, host: &Host, container: &Container) -> Option<Text> {
+    let ids = cx.world.env.requests().servers.host(host.id)?.competitors(container.id);
+    let others = Vec::from_iter(ids.iter().filter_map(|id| host.engine.containers.get(id)));
+    let service = container.task()?.service_id;
+    if others.iter().all(|other| other.task().is_some_and(|task| task.service_id == service)) {
+        return None;
+    }
+    let others = some_of(others.into_iter().map(overload::name));
+    Some(t!(cause_cpu_shared, name = overload::name(container), node = host.name, others))
+}
