@@ -26,6 +26,11 @@ impl Console {
         &self.evidence
     }
 
+    /// Whether the evidence still holds the view, which it does until the next command starts.
+    pub(crate) fn follows_evidence(&self) -> bool {
+        self.follows_evidence
+    }
+
     /// Highlights texts. New ones are kept in view until the user scrolls or runs a command.
     pub fn set_evidence(&mut self, texts: Vec<String>) {
         if texts != self.evidence {

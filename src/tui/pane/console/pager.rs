@@ -142,7 +142,7 @@ impl Console {
         let long_output = self.last_output(cx).filter(|output| output.rows.len() > page);
         let pager = long_output.and(self.pager.as_ref());
         let has_scrolled = pager.map_or(self.scrolled, |pager| pager.first).is_some();
-        if self.follows_evidence && !has_scrolled && !cx.is_busy {
+        if self.follows_evidence() && !has_scrolled && !cx.is_busy {
             // The pager has only the last output, and the evidence may begin before it.
             let window = match long_output {
                 Some(output) if self.marks(output).len() == self.evidence.len() => {
