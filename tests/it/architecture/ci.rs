@@ -4,7 +4,7 @@ use crate::support::root;
 use crate::support::sandbox::Sandbox;
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::process::CommandExt;
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 /// A repository with the real script, whose tools only note that they ran and then execute `$ACTION`.
 struct Checkout(Sandbox);
@@ -21,7 +21,7 @@ impl Checkout {
         for tool in ["rustc", "rustup", "docker", "node", "python3"] {
             checkout.script(&format!("bin/{tool}"), "echo $VERSION");
         }
-        checkout.script("bin/cargo", "exit ${BUILD_STATUS:-0}");
+        checkout.script("bin/cargo", "eval \"$BUILD\"");
         for stage in [".ci/same-features", ".ci/chaos"] {
             checkout.script(stage, "touch target/ran; eval \"$ACTION\"");
         }
@@ -92,7 +92,7 @@ fn a_stage_runs_again_after_a_failure_an_interruption_or_an_edit_during_it() {
 #[test]
 fn a_stage_of_the_model_needs_a_current_binary_but_not_the_manual() {
     let checkout = Checkout::new("binary");
-    assert_eq!(checkout.run("chaos", &[("BUILD_STATUS", "1")]), Outcome::Failed);
+    assert_eq!(checkout.run("chaos", &[("BUILD", "exit 1")]), Outcome::Failed);
     assert_eq!(checkout.run("chaos", &[]), Outcome::Passed);
     assert_eq!(checkout.run("features", &[]), Outcome::Passed);
     checkout.0.write("docs/guide.md", "text");
@@ -109,4 +109,33 @@ fn nothing_is_skipped_if_git_cannot_list_the_files() {
     for _ in 0..2 {
         assert_eq!(checkout.run("features", &[]), Outcome::Passed);
     }
+}
+
+#[test]
+fn the_stage_of_a_killed_run_cannot_pass_for_the_next_run() {
+    let checkout = Checkout::new("killed");
+    let mut command = checkout.command("bash");
+    command.args([".ci/run", "features"]).env("ACTION", "sleep 0.3; touch target/ended").stdout(Stdio::null());
+    let mut first = command.spawn().unwrap();
+    while !checkout.0.0.join("target/ran").exists() && first.try_wait().unwrap().is_none() {
+        std::thread::yield_now();
+    }
+    first.kill().unwrap();
+    first.wait().unwrap();
+    checkout.0.write("src/lib.rs", "broken");
+    let fails_later = "timeout 60 sh -c 'until [ -e target/ended ]; do sleep 0.1; done'; sleep 0.1; exit 1";
+    assert_eq!(checkout.run("features", &[("ACTION", fails_later)]), Outcome::Failed);
+}
+
+#[test]
+fn a_stage_sees_a_new_embedded_file() {
+    let checkout = Checkout::new("embedded");
+    checkout.0.write("src/main.rs", "");
+    checkout.0.write("scenarios/a", "sound");
+    // Like Cargo, this builds again only after the source has changed.
+    let build = "[ target/binary -nt src/main.rs ] || cat scenarios/* > target/binary";
+    let variables = [("BUILD", build), ("ACTION", "! grep -q broken target/binary")];
+    assert_eq!(checkout.run("chaos", &variables), Outcome::Passed);
+    checkout.0.write("scenarios/b", "broken");
+    assert_eq!(checkout.run("chaos", &variables), Outcome::Failed);
 }
