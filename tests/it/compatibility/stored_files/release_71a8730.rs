@@ -6,10 +6,14 @@ use crate::support::sandbox::Sandbox;
 use crate::support::{root, sample};
 use serde_json::{Value, json};
 
-/// The fixtures, with the saved attempt pointing at its file in the copy of `home/`.
 fn fixtures(name: &str) -> Sandbox {
-    let sandbox = Sandbox::empty(&format!("compat-71a8730-{name}"));
-    sandbox.copy_in(&root().join("tests/compat/71a8730"), ".");
+    fixtures_of("71a8730", name)
+}
+
+/// A release's fixtures, with the saved attempt at lesson 21 pointing at its file in the copy of `home/`.
+pub(super) fn fixtures_of(release: &str, name: &str) -> Sandbox {
+    let sandbox = Sandbox::empty(&format!("compat-{release}-{name}"));
+    sandbox.copy_in(&root().join("tests/compat").join(release), ".");
     let home = sandbox.0.join("home").display().to_string();
     for file in ["production-stack.rec", "production-stack.rec~"] {
         sandbox.edit(&format!("data/swarmlab/lessons/{file}"), "@HOME@", &home);
@@ -34,15 +38,24 @@ fn remove_prose(value: &mut Value) {
     }
 }
 
-fn assert_grade(sandbox: &Sandbox, file: &str, options: &str) {
+pub(super) fn assert_grade(sandbox: &Sandbox, file: &str, options: &str) {
     let expected: Value = sandbox.read("expected/grades.json").parse().unwrap();
     let mut actual = sandbox.grades(&format!("--personal {file} {options}")).remove(0);
     remove_prose(&mut actual);
     assert_compatible(&expected[file], &actual, "", &|_| true);
 }
 
+/// Writes the recording of each lab in `web/storage.json` to `ID.rec`.
+pub(super) fn write_labs_by_id(sandbox: &Sandbox) {
+    let stored: Value = sandbox.read("web/storage.json").parse().unwrap();
+    for (_, lab) in stored["localStorage"].as_object().unwrap().iter().filter(|(key, _)| key.contains(":lab:")) {
+        let lab: Value = lab.as_str().unwrap().parse().unwrap();
+        sandbox.write(&format!("{}.rec", lab["id"].as_str().unwrap()), lab["recording"].as_str().unwrap());
+    }
+}
+
 #[cfg(unix)]
-fn make_project(sandbox: &Sandbox, day: &str) {
+pub(super) fn make_project(sandbox: &Sandbox, day: &str) {
     let mut command = std::process::Command::new("sh");
     assert!(command.args(["shell/make-project.sh", day]).current_dir(&sandbox.0).status().unwrap().success());
 }
@@ -168,11 +181,7 @@ fn a_drill_keeps_its_results_and_remedies() {
 #[ignore = "slow"]
 fn the_labs_of_the_page_keep_their_grades_and_state() {
     let sandbox = fixtures("web");
-    let stored: Value = sandbox.read("web/storage.json").parse().unwrap();
-    for (_, lab) in stored["localStorage"].as_object().unwrap().iter().filter(|(key, _)| key.contains(":lab:")) {
-        let lab: Value = lab.as_str().unwrap().parse().unwrap();
-        sandbox.write(&format!("{}.rec", lab["id"].as_str().unwrap()), lab["recording"].as_str().unwrap());
-    }
+    write_labs_by_id(&sandbox);
     assert_eq!(result(&sandbox, "rddepp0i2j2.rec"), json!(["passed", 54, 2]));
     assert_eq!(result(&sandbox, "rddepp0i2j1.rec"), json!(["open", 34, 0]));
     let notes = sandbox.grades("--personal tcnxziu9nds2.rec --course assignment/lessons").remove(0);

@@ -89,9 +89,16 @@ fn the_browser_labs_of_every_release_open_and_continue() {
         let reply: Value = serde_json::from_str(&browser.handle(request.to_string().as_bytes())).unwrap();
         reply.get("Ok").unwrap_or_else(|| panic!("{reply}")).clone()
     };
-    for (release, count) in
-        [("993ca13", 2), ("dde44de", 3), ("f45fd38", 3), ("f999f1b", 4), ("2db997a", 4), ("2a8c478", 5), ("71a8730", 4)]
-    {
+    for (release, count) in [
+        ("993ca13", 2),
+        ("dde44de", 3),
+        ("f45fd38", 3),
+        ("f999f1b", 4),
+        ("2db997a", 4),
+        ("2a8c478", 5),
+        ("71a8730", 4),
+        ("95e1152", 3),
+    ] {
         let stored = std::fs::read_to_string(root().join(format!("tests/compat/{release}/web/storage.json"))).unwrap();
         let stored: Value = serde_json::from_str(&stored).unwrap();
         let unprefixed = |(key, value): (&String, &Value)| (key.replace("swarmlab:/swarmlab/:", ""), value.clone());
