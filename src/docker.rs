@@ -409,7 +409,7 @@ impl Client {
     pub fn asks(&self) -> Option<PromptKind> {
         self.awaits_terminal_input().then(|| match self.verb() {
             "unlock" => PromptKind::Secret,
-            "prune" => PromptKind::Answer,
+            "prune" | "login" => PromptKind::Answer,
             _ => PromptKind::Command,
         })
     }

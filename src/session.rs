@@ -24,8 +24,10 @@ pub mod history;
 mod host;
 mod imports;
 mod interpreter;
+pub(crate) mod keyboard;
 pub(crate) mod lesson_limits;
 mod lookup;
+pub(crate) mod mistakes;
 mod output;
 mod pace;
 #[cfg(feature = "native")]

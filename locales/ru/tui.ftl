@@ -41,6 +41,8 @@ ui_event_title = Событие { $number }
 ui_entry_title = Запись журнала { $number }
 ui_request_title = Запрос { $number }
 ui_no_input_in_past = при просмотре прошлого интерактивный ввод недоступен
+ui_queued = В очереди ({ $count }): { $commands }
+footer_end_input = выйти
 ui_waits_for_editor = `{ $command }` появится в командной строке, когда вы закроете редактор.
 ui_filter_needs_subject = Условие должно относиться к task, node или service, например task.state == "failed"
 ui_save_failed = Не удалось сохранить { $file }: { $error }

@@ -7,6 +7,7 @@ use crate::docker::TERMINAL;
 use crate::i18n::Locale;
 use crate::lesson::LessonPresenter;
 use crate::session::Timeline;
+use crate::session::mistakes::not_run;
 use crate::session::path::{HistoryFile, config_file, last_copy, replace};
 use crate::tui::Lab;
 use crate::tui::config::Config;
@@ -98,6 +99,9 @@ pub fn run(
     let ended = screen.run(&mut lab, &mut sync_files);
     sync_files(&mut lab);
     drop(screen);
+    for line in lab.take_queue() {
+        errln!("swarmlab: {}", not_run(&line).render(lab.timeline().locale()));
+    }
     let saved = saver.finish(lab.timeline().present(), lab.lesson(), lab.timeline().locale());
     let status = match ended {
         Ok(_) if !saved => 2,

@@ -27,6 +27,13 @@ pub struct Completions {
     pub found: Vec<Completion>,
 }
 
+impl Completions {
+    /// What to insert after a completed word: a space, unless the word needs a continuation.
+    pub(crate) fn separator_after(word: &str) -> &'static str {
+        if word.ends_with(['=', '.']) { "" } else { " " }
+    }
+}
+
 impl Timeline {
     /// Completes `text`, a terminal's input up to the cursor, as of the viewed moment.
     pub fn complete(&self, id: TerminalId, text: &str) -> Completions {

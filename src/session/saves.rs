@@ -32,6 +32,11 @@ impl Session {
         paths.collect()
     }
 
+    /// Whether a `save` is waiting for the front end.
+    pub(crate) fn has_saves(&self) -> bool {
+        !self.saves.is_empty()
+    }
+
     /// Takes the files of `save PATH as LOCALFILE`. Call it before [`Self::take_saves`].
     pub(crate) fn take_exports(&mut self) -> Vec<Export> {
         let mut exports = Vec::new();

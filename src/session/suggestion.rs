@@ -3,6 +3,7 @@
 //! A suggestion is not part of a command's output, so scripts, checks and recordings never see it.
 
 use super::hint::{NOT_SIMULATED, candidates, not_simulated_hint};
+use super::mistakes::copying_hint;
 use super::shell::{may_define, parse_script, verb};
 use super::{EDITORS, Input, Session, TerminalId, complete, host_programs};
 use crate::i18n::{Text, t};
@@ -60,13 +61,13 @@ fn is_command(name: &str) -> bool {
 }
 
 impl Session {
-    /// What to say after a line has failed at a terminal, if it has an unknown command.
+    /// What to say after a line has failed at a terminal, if it has an unknown command or was damaged by copying.
     pub(crate) fn suggestion_after(&self, id: TerminalId, line: &str) -> Option<Text> {
         let status = self.terminal(id).status;
         if status == 0 || !self.is_idle(id) {
             return None;
         }
-        if let Some(text) = self.suggestion(line) {
+        if let Some(text) = copying_hint(line).or_else(|| self.suggestion(line)) {
             return Some(text);
         }
         let name = line.split_whitespace().next()?;

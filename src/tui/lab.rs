@@ -10,6 +10,7 @@ mod editing;
 pub(super) mod graphical;
 mod hints;
 mod presenting;
+pub(super) mod queue;
 mod routing;
 mod screen;
 pub(super) mod teaching;
@@ -82,7 +83,12 @@ pub struct Lab {
     pub(super) popup: Option<Popup>,
     focus: Focus,
     word: word::Word,
-    /// A held key has quit.
+    queue: queue::QueueState,
+    /// How the line that the keys are writing arrives. A terminal without bracketed paste sends a block as keys.
+    pub(super) key_origin: queue::Origin,
+    /// The line that the prompt has started, until its end has been seen.
+    running_line: Option<String>,
+    /// A held key or a queued command has quit.
     has_quit: bool,
     /// The focused pane fills the screen.
     zoomed: bool,
@@ -117,6 +123,9 @@ impl Lab {
             // A replay starts with the focus on the view.
             focus: if running { Focus::Prompt } else { Focus::View },
             word: word::Word::default(),
+            queue: queue::QueueState::default(),
+            key_origin: queue::Origin::default(),
+            running_line: None,
             has_quit: false,
             zoomed: false,
             popup: None,
@@ -195,10 +204,14 @@ impl Lab {
 
     /// Reports in the status line whether a file was saved.
     pub fn report_save(&mut self, file: &str, result: Result<(), String>) {
-        let message = match result {
+        let message = match &result {
             Ok(()) => t!(ui_saved, file),
             Err(error) => t!(ui_save_failed, file, error),
         };
+        if result.is_err() {
+            // The next key or queued command replaces the status line.
+            self.print_notice(&message);
+        }
         self.say(self.labels.render(&message));
     }
 
@@ -260,7 +273,7 @@ impl Lab {
             // Playback has caught up with the present.
             self.seek_present();
         }
-        self.run_type_ahead();
+        self.run_queue();
         self.sync_editor();
         self.update_lesson();
         self.changed = true;

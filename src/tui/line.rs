@@ -92,9 +92,34 @@ impl LineBuffer {
         self.text[..self.cursor].trim_end().trim_end_matches(|c: char| !c.is_whitespace()).len()
     }
 
-    /// The end of the word after the cursor.
-    pub fn word_end(&self) -> usize {
-        self.text.len() - self.text[self.cursor..].trim_start().trim_start_matches(|c: char| !c.is_whitespace()).len()
+    /// The start of the letters and digits before the cursor, which readline's Alt keys take for a word.
+    pub fn name_start(&self) -> usize {
+        let before = self.text[..self.cursor].trim_end_matches(|c: char| !c.is_alphanumeric());
+        before.trim_end_matches(char::is_alphanumeric).len()
+    }
+
+    /// The end of the letters and digits after the cursor.
+    pub fn name_end(&self) -> usize {
+        let after = self.text[self.cursor..].trim_start_matches(|c: char| !c.is_alphanumeric());
+        self.text.len() - after.trim_start_matches(char::is_alphanumeric).len()
+    }
+
+    /// The cursor's column in the previous line, or the cursor itself in the first line.
+    pub fn above(&self) -> usize {
+        let Some(end) = self.line_start().checked_sub(1) else { return self.cursor };
+        self.same_column(self.text[..end].rfind('\n').map_or(0, |at| at + 1))
+    }
+
+    /// The cursor's column in the next line, or the cursor itself in the last line.
+    pub fn below(&self) -> usize {
+        let end = self.line_end();
+        if end == self.text.len() { self.cursor } else { self.same_column(end + 1) }
+    }
+
+    fn same_column(&self, line_start: usize) -> usize {
+        let column = self.text[self.line_start()..self.cursor].chars().count();
+        let letters = self.text[line_start..].chars().take_while(|letter| *letter != '\n');
+        line_start + letters.take(column).map(char::len_utf8).sum::<usize>()
     }
 }
 
@@ -121,7 +146,7 @@ mod tests {
     fn words_end_at_any_whitespace() {
         let mut line = LineBuffer::from("echo\u{a0}--имя ");
         line.move_to(line.word_start());
-        line.delete_to(line.word_end());
+        line.delete_to(line.name_end());
         assert_eq!(line.text(), "echo\u{a0} ");
     }
 }

@@ -2,12 +2,15 @@
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "a person waits by the real clock")]
 
+use super::lab::queue::Origin;
 use super::lab::{Lab, TerminalAction};
+use super::pane::console::editing::normalised;
 use super::theme::{Palette, Theme};
 use super::welcome::{MenuItem, Welcome};
 use crossterm::clipboard::CopyToClipboard;
 use crossterm::event::{
-    self, DisableBracketedPaste, DisableMouseCapture, EnableBracketedPaste, EnableMouseCapture, Event,
+    self, DisableBracketedPaste, DisableMouseCapture, EnableBracketedPaste, EnableMouseCapture, Event, KeyCode,
+    KeyEvent,
 };
 use crossterm::terminal::{EnterAlternateScreen, LeaveAlternateScreen, disable_raw_mode, enable_raw_mode};
 use crossterm::{cursor, execute};
@@ -45,6 +48,15 @@ fn next_event(lab: &mut Lab, mut timeout: RealDuration) -> std::io::Result<Optio
         lab.route_to_editor(&text);
     }
     Ok(other)
+}
+
+/// Gives a key to the lab. A line that follows Enter without any pause between its keys belongs to a pasted block.
+fn press(lab: &mut Lab, key: &KeyEvent) -> std::io::Result<TerminalAction> {
+    let action = lab.type_key(key);
+    if normalised(key).code == KeyCode::Enter || lab.key_origin == Origin::Block {
+        lab.key_origin = if event::poll(SHORTEST_POLL)? { Origin::Block } else { Origin::Typed };
+    }
+    Ok(action)
 }
 
 /// The theme implied by the locale and `NO_COLOR`.
@@ -195,7 +207,7 @@ impl Screen {
             };
             if let Some(event) = next_event(lab, timeout.max(SHORTEST_POLL))? {
                 let action = match event {
-                    Event::Key(key) => lab.type_key(&key),
+                    Event::Key(key) => press(lab, &key)?,
                     Event::Mouse(event) => {
                         lab.mouse(&event);
                         TerminalAction::Nothing
@@ -226,6 +238,8 @@ impl Screen {
                     execute!(stdout(), CopyToClipboard::to_clipboard_from(text))?;
                 }
                 serve(lab);
+            } else {
+                lab.key_origin = Origin::Typed;
             }
             if last.elapsed() >= FRAME || lab.is_computing() {
                 let elapsed = last.elapsed().min(2 * FRAME);

@@ -94,6 +94,7 @@ impl Lab {
     /// false, so that a slow machine still responds to keys. While a comparison over many seeds is open, that runs instead.
     pub fn advance(&mut self, real: std::time::Duration, has_time: &dyn Fn() -> bool) {
         self.wait_for_letter(real);
+        self.run_queue();
         if let Some(Popup::Seeds(dialog)) = &mut self.popup {
             self.changed |= dialog.is_running();
             return dialog.advance(has_time);
@@ -109,7 +110,7 @@ impl Lab {
 
     /// Whether [`Self::advance`] has work to do, however little real time has passed.
     pub(crate) fn is_computing(&self) -> bool {
-        matches!(&self.popup, Some(Popup::Seeds(dialog)) if dialog.is_running())
+        self.is_queue_due() || matches!(&self.popup, Some(Popup::Seeds(dialog)) if dialog.is_running())
     }
 
     /// The effective speed in thousandths of real time; 0 while paused.
@@ -127,17 +128,6 @@ impl Lab {
         let waits_for_user = || self.editor.is_some() || self.wants_line();
         self.lesson.as_ref().is_some_and(|lesson| lesson.is_waiting(&self.timeline))
             || (self.clock.run_for_command && self.is_command_running() && !waits_for_user())
-    }
-
-    /// Handles Ctrl-C: drops the lines typed ahead, and interrupts the running command.
-    pub(in crate::tui) fn interrupt(&mut self) {
-        self.console.type_ahead.clear();
-        self.console.close_pager();
-        if self.is_command_running() {
-            self.timeline.interrupt(self.terminal);
-            self.update_lesson();
-        }
-        self.print_journal();
     }
 
     /// The speed that the user chose, in thousandths of real time. Unlike [`Lab::speed`], it ignores pauses and commands.

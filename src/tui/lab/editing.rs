@@ -111,7 +111,7 @@ impl Lab {
                 self.timeline.close_editor(self.terminal);
             }
             self.catch_up();
-            self.run_type_ahead();
+            self.run_queue();
         }
         self.update_lesson();
     }

@@ -46,8 +46,10 @@ impl Lab {
             (_, Some(lesson)) if !lesson.presenter.is_incident() => lesson.hints(&self.timeline, layout.instruction),
             _ => self.console.hints(),
         };
-        if self.is_command_running() {
+        if self.timeline.is_interruptible(self.terminal) {
             hints.insert(0, Hint::new("Ctrl-C", t!(footer_interrupt)));
+        } else if self.wants_line() && self.focus == Focus::Prompt && !is_typing {
+            hints.insert(0, Hint::new("Ctrl-D", t!(footer_end_input)));
         }
         if self.offers_return() {
             hints.insert(0, Hint::new("PgDn", t!(footer_return)));

@@ -1,5 +1,6 @@
 //! Routes keys, pasted text and the mouse to the panes, and carries out what the panes request.
 
+use super::queue::Origin;
 use super::{Focus, Lab, TerminalAction};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
@@ -32,9 +33,14 @@ impl Lab {
         self.changed = true;
         let previous_message = self.footer.message.take();
         self.leave_menu_for_word(key);
+        if let Some(action) = self.type_past_fork_question(key) {
+            return action;
+        }
         if let Some(popup) = self.popup.take() {
             self.forget_word();
-            return self.route_to_popup(popup, key);
+            let action = self.route_to_popup(popup, key);
+            self.run_queue();
+            return action;
         }
         if self.editor.is_some() {
             self.route_to_editor(&[*key]);
@@ -72,6 +78,23 @@ impl Lab {
             _ => {}
         }
         TerminalAction::Nothing
+    }
+
+    /// Gives the prompt a key that is no answer to the question about a branch, which can open while the user types ahead.
+    fn type_past_fork_question(&mut self, key: &KeyEvent) -> Option<TerminalAction> {
+        if !matches!(self.popup, Some(Popup::Fork(_))) || self.focus != Focus::Prompt {
+            return None;
+        }
+        let name = keymap::name(key).unwrap_or_default();
+        let is_typing = !self.console.line.is_empty() || self.key_origin == Origin::Block;
+        let starts_line = matches!(key.code, KeyCode::Char(_)) && ![self.labels.yes, "n", "N", "Y"].contains(&&*name);
+        if !is_typing && !starts_line {
+            return None;
+        }
+        if !is_typing || name == "ctrl-c" {
+            self.popup = None;
+        }
+        self.route_to_console(key)
     }
 
     /// Inserts pasted text.
@@ -255,8 +278,9 @@ impl Lab {
             Response::Request(request) => request,
         };
         match request {
-            console::Request::Enter(line) => return Some(self.enter(&line)),
-            console::Request::Quit => return Some(self.act(Action::Quit)),
+            console::Request::Enter(line) => return Some(self.submit(&line, self.key_origin)),
+            console::Request::EnterChoice(line) => return Some(self.submit(&line, Origin::Menu)),
+            console::Request::EndInput => return Some(self.end_input()),
             console::Request::Interrupt => self.interrupt(),
             console::Request::Complete(text) => self.console.complete(self.timeline.complete(self.terminal, &text)),
             console::Request::Say(text) => self.say(text),
@@ -324,7 +348,7 @@ impl Lab {
             Request::Suggest { line, about } => {
                 self.say(about);
                 self.focus = Focus::Prompt;
-                self.console.line = line.as_str().into();
+                self.console.offer_choice(line);
             }
             Request::Copy(text) => {
                 self.copy(text);

@@ -24,6 +24,7 @@ impl Lab {
             labels: self.labels,
             is_focused: self.focus == Focus::Prompt,
             is_busy: self.is_command_running(),
+            reads_input: self.wants_line(),
             in_lesson: self.lesson.is_some(),
             is_on_detour: self.is_on_detour(),
         }

@@ -4,6 +4,7 @@ use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::scenario::first_minute::{self, Suggestion};
 use crate::session::JournalItem;
+use crate::tui::lab::queue::Origin;
 use crate::tui::lab::{Lab, TerminalAction};
 
 impl Lab {
@@ -13,7 +14,7 @@ impl Lab {
             self.say(self.labels.render(&message));
             return TerminalAction::Nothing;
         };
-        self.enter(&switch.command)
+        self.submit(&switch.command, Origin::Menu)
     }
 
     /// Creates a service in an empty swarm, starts its traffic, and suggests what to break.

@@ -8,8 +8,15 @@ use crate::tui::events::{describe_record, is_turning_point};
 use crate::tui::lab::Lab;
 
 impl Lab {
-    /// Like [`Self::after_seek`], after the past has changed. The current terminal may not exist on the new branch.
+    /// Like [`Self::after_seek`], after the present has been replaced.
     pub(super) fn after_rewrite(&mut self) {
+        self.reload_timeline();
+        self.discard_held();
+    }
+
+    /// Shows a timeline whose past may have changed. The current terminal may not exist in it.
+    pub(super) fn reload_timeline(&mut self) {
+        self.running_line = None;
         if self.terminal.0 >= self.timeline.present().terminals().len() {
             self.terminal = self.timeline.resume_prompt(Some(self.console.width()));
         }
@@ -24,7 +31,6 @@ impl Lab {
     /// Pauses and refreshes the views after a seek, and shows its error if it failed.
     pub(in crate::tui) fn after_seek(&mut self, result: Result<(), TravelError>) {
         (self.clock.running, self.clock.run_for_command) = (false, false);
-        self.console.type_ahead.clear();
         if let Err(error) = result {
             self.footer.message = Some(error.render(self.labels.locale()));
         }
@@ -65,38 +71,39 @@ impl Lab {
 
     /// Seeks to the next or the previous key event.
     pub(in crate::tui) fn seek_key_event(&mut self, back: bool) {
-        let (viewed, present) = (self.timeline.session().world(), self.timeline.present().world());
-        let trace = &present.env.trace;
-        let after = trace.since(viewed.env.trace.mark());
-        let is_key_event = |record: &&Record<TraceEvent>| is_turning_point(&record.what);
-        let describe =
-            |record: &Record<TraceEvent>| (record.event, record.at, describe_record(present, record, self.labels).0);
+        let present = self.timeline.present().world();
+        let mut later = present.env.trace.since(self.timeline.session().world().env.trace.mark());
         if !back {
-            let found = { after }.find(is_key_event).map(describe);
+            let found = later.find(|record| is_turning_point(&record.what));
+            drop(later);
             match found {
-                Some(target) => self.seek_event(target),
+                Some(record) => self.seek_event(self.target_of(record)),
                 None => self.seek_present(),
             }
             return;
         }
-        let before = trace.iter().rev().skip(after.count()).filter(is_key_event);
-        // Events of one instant, such as a command and its fault, can share a position. Try each until one moves back.
-        let now = viewed.now();
-        let mut candidates = Vec::new();
-        for record in before {
-            candidates.push(describe(record));
-            if record.at < now {
-                break;
-            }
-        }
+        let mut skipped = later.count();
         let start_position = self.timeline.session().position();
-        for target in candidates {
+        // An event has the viewed position if nothing has happened since, however long ago it was.
+        while let Some((age, target)) = self.last_key_event(skipped) {
+            skipped = age + 1;
             self.seek_event(target);
             if self.timeline.session().position() < start_position {
                 return;
             }
         }
         self.footer.message = Some(self.labels.nothing_before.to_owned());
+    }
+
+    /// The last key event before the `skipped` newest records, and the number of records after it.
+    fn last_key_event(&self, skipped: usize) -> Option<(usize, (EventId, Time, String))> {
+        let mut earlier = self.timeline.present().world().env.trace.iter().rev().enumerate().skip(skipped);
+        let (age, record) = earlier.find(|(_, record)| is_turning_point(&record.what))?;
+        Some((age, self.target_of(record)))
+    }
+
+    fn target_of(&self, record: &Record<TraceEvent>) -> (EventId, Time, String) {
+        (record.event, record.at, describe_record(self.timeline.present().world(), record, self.labels).0)
     }
 
     /// Seeks to just after an event and shows its description.

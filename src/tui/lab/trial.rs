@@ -27,7 +27,6 @@ pub(super) struct SuspendedLab {
     terminal: TerminalId,
     views: ViewPane,
     clock: Clock,
-    type_ahead: Vec<String>,
 }
 
 impl Lab {
@@ -71,12 +70,11 @@ impl Lab {
             timeline: replace(&mut self.timeline, timeline),
             terminal: replace(&mut self.terminal, terminal),
             clock: self.clock,
-            type_ahead: std::mem::take(&mut self.console.type_ahead),
         }));
         self.footer.message = None;
         self.console.close_pager();
         self.console.set_evidence(Vec::new());
-        self.after_rewrite();
+        self.reload_timeline();
         if rewound.is_ok() && self.timeline.now() < harm {
             self.clock.play_within(harm - self.timeline.now(), PLAYING_TIME);
         }
@@ -103,7 +101,6 @@ impl Lab {
         self.lesson = Some(own.lesson);
         self.views = own.views;
         self.clock = own.clock;
-        self.console.type_ahead = own.type_ahead;
         self.focus = Focus::Prompt;
         self.zoomed = false;
         self.console.close_pager();

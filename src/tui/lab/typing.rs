@@ -1,12 +1,11 @@
 //! Runs the lines typed at the prompt and prints their output.
 
-use crate::docker::TERMINAL;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::lesson::LessonPresenter;
-use crate::session::{EnterOutcome, Session, Stop, TerminalId, TravelError, is_immediate, lets_time_pass};
+use crate::session::mistakes::{Refusal, copying_hint};
+use crate::session::{EnterOutcome, Session, Stop, TerminalId, TravelError, lets_time_pass};
 use crate::tui::lab::{Lab, TerminalAction};
-use crate::tui::pane::popup::Popup;
 
 /// Virtual-time limit for a read-only command that runs in the past.
 const PAST_COMMAND_TIMEOUT: Duration = Duration::from_minutes(30);
@@ -46,21 +45,13 @@ impl Lab {
     /// Prints a notice above the prompt.
     pub(crate) fn print_notice(&mut self, text: &Text) {
         self.print_journal();
-        self.console.print_notice(&self.labels.render(text), self.is_command_running());
+        self.console.print_notice(&self.labels.render(text), self.console_context());
         self.changed = true;
     }
 
-    /// Runs a line at the prompt.
-    pub fn enter(&mut self, text: &str) -> TerminalAction {
-        let presenter = if self.has_script() { self.lesson() } else { None };
-        let offer = presenter.and_then(|presenter| presenter.offer(&self.timeline));
-        let is_scripted = offer.is_some_and(|line| line.split_whitespace().eq(text.split_whitespace()));
-        self.enter_line(text, is_scripted)
-    }
-
-    /// Runs a line at the prompt. `is_scripted` says that it is the next one of a presented lesson.
+    /// Runs one command whose turn has come. `is_scripted` says that it is the next one of a presented lesson.
     pub(super) fn enter_line(&mut self, text: &str, is_scripted: bool) -> TerminalAction {
-        self.forget_word();
+        self.keep_effects_of_word();
         self.print_journal();
         // The help covers the lesson, which must not go on unseen.
         if self.shows_help() {
@@ -69,17 +60,41 @@ impl Lab {
                 return TerminalAction::Nothing;
             }
         }
+        if let Some(refusal) = self.timeline.refusal_of(self.terminal, text) {
+            self.refuse(text, &refusal);
+            return TerminalAction::Nothing;
+        }
         if self.wants_line() {
-            self.console.close_pager();
-            // The running command is reading from the terminal.
-            self.timeline.supply_input(self.terminal, Ok(format!("{text}\n").into_bytes().into()));
-            self.print_journal();
+            self.answer_command(Ok(format!("{text}\n")));
             return TerminalAction::Nothing;
         }
         if let Some(action) = self.enter_for_lesson(text) {
             return action;
         }
         if is_scripted { self.enter_for_lab(text) } else { self.off_script(|lab| lab.enter_for_lab(text)) }
+    }
+
+    /// Gives a line, or the end of input, to the command that is reading the terminal.
+    pub(super) fn answer_command(&mut self, input: Result<String, String>) {
+        self.console.close_pager();
+        self.timeline.supply_input(self.terminal, input.map(|line| line.into_bytes().into()));
+        self.clock.run_for_command = true;
+        self.print_journal();
+    }
+
+    /// Echoes a line, and says why it does not run.
+    fn refuse(&mut self, text: &str, refusal: &Refusal) {
+        self.console.close_pager();
+        let echo = if self.wants_line() {
+            format!("{text}\n{}", self.console.open_row().unwrap_or_default())
+        } else {
+            self.console.echo(self.timeline.prompt(self.terminal).to_string(), text)
+        };
+        self.console.print(&echo);
+        self.print_notice(&refusal.text());
+        if refusal.covers_next_lines() {
+            self.discard_queue();
+        }
     }
 
     fn enter_for_lab(&mut self, text: &str) -> TerminalAction {
@@ -92,22 +107,15 @@ impl Lab {
             self.undo();
             return TerminalAction::Nothing;
         }
-        if !self.is_command_running() {
-            return self.start_line(self.terminal, text);
-        }
-        if text.trim().is_empty() {
-            return TerminalAction::Nothing;
-        }
-        // A fault runs at once, unless earlier lines are queued: input order is preserved.
-        if self.lesson.is_none() && self.console.type_ahead.is_empty() && is_immediate(text) {
-            // Use a second terminal, so that a host can lose power while a command is waiting.
-            let host = self.timeline.present().terminal(self.terminal).host;
-            let second_terminal = self.timeline.open(host, None);
-            return self.start_line(second_terminal, text);
-        }
-        self.console.type_ahead.push(text.to_owned());
-        self.say(self.labels.waits_for_command.to_owned());
-        TerminalAction::Nothing
+        self.start_line(self.terminal, text)
+    }
+
+    /// Runs a line in a second terminal, so that a host can lose power while a command is waiting.
+    pub(super) fn start_beside_command(&mut self, text: &str) {
+        self.print_journal();
+        let host = self.timeline.present().terminal(self.terminal).host;
+        let second_terminal = self.timeline.open(host, None);
+        self.start_line(second_terminal, text);
     }
 
     /// Offers a line to the lesson. Returns `None` if the line is for the lab.
@@ -115,6 +123,7 @@ impl Lab {
         if !self.handle_lesson_input(text) {
             return None;
         }
+        self.report_early_command(text);
         self.refresh();
         // The caller opens the next lesson.
         let is_over = self.lesson().is_some_and(LessonPresenter::next_requested);
@@ -128,17 +137,17 @@ impl Lab {
 
     /// Whether the running command is waiting for a line of input, as a shell in a container does.
     pub(in crate::tui) fn wants_line(&self) -> bool {
-        let wants = self.timeline.present().file_requests();
-        wants.iter().any(|want| want.terminal == self.terminal && want.local == TERMINAL)
+        !self.timeline.is_past() && self.timeline.present().terminal(self.terminal).asks().is_some()
     }
 
-    /// Runs the type-ahead lines once the running command has ended.
-    pub(in crate::tui) fn run_type_ahead(&mut self) {
-        while !self.console.type_ahead.is_empty() && !self.timeline.is_past() && !self.is_command_running() {
-            let line = self.console.type_ahead.remove(0);
-            self.footer.message.take_if(|message| message == self.labels.waits_for_command);
-            self.print_journal();
-            self.start_line(self.terminal, &line);
+    /// Prints the suggestion for the last line, once it has ended.
+    pub(super) fn report_finished_line(&mut self) {
+        if !self.timeline.is_past()
+            && !self.is_command_running()
+            && let Some(line) = self.running_line.take()
+            && let Some(suggestion) = self.timeline.present().suggestion_after(self.terminal, &line)
+        {
+            self.print_notice(&suggestion);
         }
     }
 
@@ -163,6 +172,7 @@ impl Lab {
         if terminal == self.terminal && !text.trim().is_empty() {
             self.console.open_pager(text);
         }
+        let present = (self.timeline.fork_count(), self.timeline.present().fingerprint());
         let outcome = match &mut self.lesson {
             Some(lesson) => lesson.presenter.guide.enter(&mut self.timeline, terminal, text),
             None => self.timeline.enter(terminal, text),
@@ -171,8 +181,9 @@ impl Lab {
             Ok(EnterOutcome::Begun) => {
                 self.clock.run_for_command = true;
                 self.print_journal();
-                if let Some(suggestion) = self.timeline.present().suggestion_after(terminal, text) {
-                    self.print_notice(&suggestion);
+                if terminal == self.terminal {
+                    self.running_line = Some(text.to_owned());
+                    self.report_finished_line();
                 }
                 if self.is_over() {
                     return TerminalAction::Quit;
@@ -180,17 +191,21 @@ impl Lab {
             }
             Ok(EnterOutcome::Told(output)) => {
                 // The command may have moved to another time or branch.
-                self.after_rewrite();
-                self.console.print(&(echo + &output));
+                self.reload_timeline();
+                self.console.reprint_unrecorded();
+                self.console.print_unrecorded(&(echo + &output));
+                if present != (self.timeline.fork_count(), self.timeline.present().fingerprint()) {
+                    self.discard_held();
+                }
             }
             Ok(EnterOutcome::Aside { session, terminal }) => {
-                self.console.print(&echo);
+                self.console.print_unrecorded(&echo);
                 self.run_in_past(*session, terminal, text);
             }
             // A mistyped command is not worth a branch.
             Ok(EnterOutcome::Asks) => match self.timeline.session().suggestion(text) {
                 Some(suggestion) => {
-                    self.console.print(&echo);
+                    self.console.print_unrecorded(&echo);
                     self.print_notice(&suggestion);
                 }
                 // To a presenter, a stop is not the past, and one key takes the command back.
@@ -199,16 +214,19 @@ impl Lab {
                     return self.start_line(self.terminal, text);
                 }
                 None => {
-                    self.popup = Some(Popup::Fork(text.to_owned()));
+                    self.ask_to_fork(text);
                     self.console.close_pager();
                 }
             },
             Err(TravelError::Shell(error)) => {
-                self.console.print(&format!("{echo}swarmlab: {}", error.render(text)));
+                self.console.print_unrecorded(&format!("{echo}swarmlab: {}", error.render(text)));
+                if let Some(hint) = copying_hint(text) {
+                    self.print_notice(&hint);
+                }
             }
             Err(error) => {
                 let message = self.timeline.error_message(&error, self.labels.locale());
-                self.console.print(&format!("{echo}swarmlab: {message}\n"));
+                self.console.print_unrecorded(&format!("{echo}swarmlab: {message}\n"));
             }
         }
         self.sync_editor();
@@ -225,7 +243,7 @@ impl Lab {
         }
         self.timeline.finish_aside(self.terminal, &session, terminal);
         let output = session.take_output(terminal);
-        output.iter().for_each(|chunk| self.console.print(&chunk.text));
+        output.iter().for_each(|chunk| self.console.print_unrecorded(&chunk.text));
         if let Some(suggestion) = session.suggestion_after(terminal, text) {
             self.print_notice(&suggestion);
         }

@@ -5,6 +5,7 @@
 //! be taken back, and an undo should not flash by, so a front end with a clock also holds such letters for a moment.
 
 use super::controls::Clock;
+use super::queue::QueueState;
 use super::{Focus, Lab, TerminalAction};
 use crate::i18n::t;
 use crate::session::{TerminalId, Timeline, command_words};
@@ -60,7 +61,6 @@ struct Tail {
 struct Before {
     selection: Selection,
     clock: Clock,
-    type_ahead: Vec<String>,
     moment: Moment,
     is_on_detour: bool,
 }
@@ -69,7 +69,7 @@ enum Moment {
     Unchanged,
     Present,
     Past(u64),
-    Rewritten(Box<Timeline>, TerminalId),
+    Rewritten { timeline: Box<Timeline>, terminal: TerminalId, type_ahead: Vec<String>, queue: QueueState },
 }
 
 fn letter_of(key: &KeyEvent) -> Option<char> {
@@ -279,20 +279,19 @@ impl Lab {
         };
         let position = self.timeline.session().position();
         let moment = if rewrites(action) {
-            Moment::Rewritten(Box::new(self.timeline.clone()), self.terminal)
+            Moment::Rewritten {
+                timeline: Box::new(self.timeline.clone()),
+                terminal: self.terminal,
+                type_ahead: self.console.type_ahead.clone(),
+                queue: self.queue.clone(),
+            }
         } else if self.timeline.is_past() {
             Moment::Past(position)
         } else {
             Moment::Present
         };
-        let type_ahead = self.console.type_ahead.clone();
-        let mut before = Before {
-            selection: self.views.selection(),
-            clock: self.clock,
-            type_ahead,
-            moment,
-            is_on_detour: self.is_on_detour(),
-        };
+        let mut before =
+            Before { selection: self.views.selection(), clock: self.clock, moment, is_on_detour: self.is_on_detour() };
         let result = self.act(action);
         if !rewrites(action) && self.timeline.session().position() == position {
             before.moment = Moment::Unchanged;
@@ -338,19 +337,17 @@ impl Lab {
     }
 
     fn take_back(&mut self, before: Before) {
-        let has_moved = !matches!(before.moment, Moment::Unchanged);
         match before.moment {
             Moment::Unchanged => {}
             Moment::Present => self.seek_present(),
             Moment::Past(position) => self.seek_position(position),
-            Moment::Rewritten(timeline, terminal) => {
+            Moment::Rewritten { timeline, terminal, type_ahead, queue } => {
                 self.timeline = *timeline;
                 self.terminal = terminal;
-                self.after_rewrite();
+                self.console.type_ahead = type_ahead;
+                self.queue = queue;
+                self.reload_timeline();
             }
-        }
-        if has_moved {
-            self.console.type_ahead = before.type_ahead;
         }
         if !before.is_on_detour {
             self.set_departure(None);
@@ -358,6 +355,13 @@ impl Lab {
         self.clock = before.clock;
         self.views.restore_selection(before.selection);
         self.footer.message = None;
+    }
+
+    /// Makes the effects of the letters final, because taking them back would also revert a command that starts now.
+    pub(super) fn keep_effects_of_word(&mut self) {
+        for letter in &mut self.word.letters {
+            letter.before = None;
+        }
     }
 
     /// Forgets the letters, because input has come by another way. Nothing from before it may be taken back.

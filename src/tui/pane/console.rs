@@ -4,7 +4,9 @@
 
 mod completion;
 mod draw;
+pub(crate) mod editing;
 mod evidence;
+mod join;
 mod journal;
 mod pager;
 pub(super) mod scrollback;
@@ -13,7 +15,7 @@ mod wide_table;
 use super::Response;
 use super::footer::Hint;
 use crate::i18n::t;
-use crate::session::history;
+use crate::session::Completions;
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
 use crate::tui::keymap;
 use crate::tui::line::LineBuffer;
@@ -35,8 +37,12 @@ const MAX_OUTPUT_BYTES: usize = 64 << 10;
 pub enum Request {
     /// Run this line.
     Enter(String),
+    /// Run this line, which was chosen from a menu.
+    EnterChoice(String),
+    /// Ctrl-C.
     Interrupt,
-    Quit,
+    /// Ctrl-D on an empty line.
+    EndInput,
     /// Pass the completions of this text, which ends at the cursor, to [`Console::complete`].
     Complete(String),
     Say(String),
@@ -79,6 +85,8 @@ pub struct Context {
     pub is_focused: bool,
     /// A command is running.
     pub is_busy: bool,
+    /// That command is waiting for a line.
+    pub reads_input: bool,
     pub in_lesson: bool,
     /// PageDown returns to a presentation, and does not scroll.
     pub is_on_detour: bool,
@@ -113,18 +121,24 @@ pub struct Console {
     journal_printed: usize,
     /// Output from other terminals, deferred until the current command finishes.
     deferred_output: String,
+    /// What the current block has printed outside the journal: notices, errors and the answers from the past.
+    unrecorded: String,
     /// The line being edited.
     pub line: LineBuffer,
     history: Vec<String>,
     /// The rows by which the user has scrolled up from the end.
     scrolled: Option<usize>,
-    /// Lines queued while a command was running.
+    /// The complete commands that wait for their turn.
     pub type_ahead: Vec<String>,
     /// New history entries that have not been saved.
     pub new_history: Vec<String>,
     /// The displayed history entry, counted from the end; 0 is the draft.
     history_offset: usize,
     draft: String,
+    /// The text that Ctrl-Y inserts.
+    cut: String,
+    /// What a menu has put on the line.
+    choice: Option<String>,
     /// The open menu, if any.
     pub menu: Option<Menu>,
     /// The lab began with a service under traffic, so Tab at an empty prompt suggests what to break.
@@ -156,22 +170,29 @@ impl Console {
             unprompted: BTreeSet::new(),
             journal_printed: 0,
             deferred_output: String::new(),
+            unrecorded: String::new(),
             scrolled: None,
             type_ahead: Vec::new(),
             new_history: Vec::new(),
             history_offset: 0,
             draft: String::new(),
+            cut: String::new(),
+            choice: None,
             menu: None,
             suggests_faults: false,
         }
     }
 
-    /// The autosuggestion: the rest of the latest history entry that starts with the current line.
+    /// The autosuggestion: the rest of a printed join command or the latest history entry that starts with the line.
     pub fn suggestion(&self) -> Option<&str> {
         let typed = self.line.text();
-        let wanted = !typed.is_empty() && self.menu.is_none() && self.line.cursor() == typed.len();
-        let line =
-            self.history.iter().rev().filter(|_| wanted).find(|line| line.starts_with(typed) && *line != typed)?;
+        if typed.is_empty() || self.menu.is_some() || self.line.cursor() != typed.len() {
+            return None;
+        }
+        if let Some(rest) = self.rest_of_join(typed) {
+            return rest.lines().next();
+        }
+        let line = self.history.iter().rev().find(|line| line.starts_with(typed) && *line != typed)?;
         line[typed.len()..].lines().next()
     }
 
@@ -204,8 +225,12 @@ impl Console {
             (KeyCode::Enter, Some(chosen)) => {
                 if let Some((word, _)) = menu.found.get(chosen) {
                     let (start, cursor) = (menu.start, self.line.cursor());
-                    let (end, gap) = if menu.is_history { (self.line.text().len(), "") } else { (cursor, " ") };
-                    let word = format!("{word}{gap}");
+                    let (end, word) = if menu.is_history {
+                        (self.line.text().len(), word.clone())
+                    } else {
+                        self.choice = Some(word.clone());
+                        (cursor, format!("{word}{}", Completions::separator_after(word)))
+                    };
                     self.line.replace_range(start.min(end)..end, &word);
                 }
                 self.menu = None;
@@ -297,6 +322,7 @@ impl Console {
 
     /// Handles a key while the pane, which has this height, has the focus.
     pub fn key(&mut self, cx: Context, key: &KeyEvent, height: u16) -> Response<Request> {
+        let key = &editing::normalised(key);
         if self.handle_menu_key(key) {
             return Response::Handled;
         }
@@ -317,7 +343,23 @@ impl Console {
 
     /// Inserts pasted text at the cursor.
     pub fn paste(&mut self, text: &str) {
-        self.line.insert_str(&text.replace("\r\n", "\n").replace('\r', "\n"));
+        let text = text.replace("\r\n", "\n").replace('\r', "\n");
+        let join = self.selected_join(&text).map(str::to_owned);
+        self.line.insert_str(&join.unwrap_or(text));
+        self.update_menu(true);
+    }
+
+    /// Replaces the line with a command that was chosen from a menu.
+    pub(in crate::tui) fn offer_choice(&mut self, command: String) {
+        self.line = command.as_str().into();
+        self.choice = Some(command);
+    }
+
+    /// The last row of the output if no newline has ended it, as with the prompt of a container's shell.
+    pub(in crate::tui) fn open_row(&self) -> Option<String> {
+        let (_, column) = self.screen.screen().cursor_position();
+        let row = self.scrollback().rows.last()?;
+        (column > 0).then(|| format!("{} ", row.text))
     }
 
     /// What to press, unless a lesson knows better.
@@ -342,93 +384,9 @@ impl Console {
         let typed = self.line.text();
         menu.refilter(typed);
         let left_word = typed.len() < menu.start || (!menu.is_history && self.line.cursor() != typed.len());
-        if left_word || menu.found.is_empty() || !is_editing {
+        // A search stays open without a match, so that a wrong letter can be deleted.
+        if left_word || (menu.found.is_empty() && !menu.is_history) || !is_editing {
             self.menu = None;
         }
-    }
-
-    fn handle_edit_key(&mut self, cx: Context, key: &KeyEvent) -> Response<Request> {
-        let to_end = matches!(key.code, KeyCode::Right | KeyCode::End)
-            || (matches!(key.code, KeyCode::Char('e' | 'f')) && key.modifiers.contains(KeyModifiers::CONTROL));
-        if let Some(suggestion) = self.suggestion().filter(|_| to_end).map(str::to_owned) {
-            self.line.insert_str(&suggestion);
-            return Response::Handled;
-        }
-        let control = key.modifiers.contains(KeyModifiers::CONTROL);
-        let alt = key.modifiers.contains(KeyModifiers::ALT);
-        let line = &mut self.line;
-        match key.code {
-            KeyCode::Enter => return self.enter(),
-            KeyCode::Tab if line.is_empty() && self.suggests_faults => self.open_suggestions(cx.labels),
-            KeyCode::Tab => return Response::Request(Request::Complete(line.text()[..line.cursor()].to_owned())),
-            KeyCode::Char('c') if control => {
-                line.clear();
-                return Response::Request(Request::Interrupt);
-            }
-            KeyCode::Char('d') if control && line.is_empty() => return Response::Request(Request::Quit),
-            KeyCode::Char('d') if control => line.delete_to(line.right()),
-            KeyCode::Char('a') if control => line.move_to(line.line_start()),
-            KeyCode::Char('e') if control => line.move_to(line.line_end()),
-            KeyCode::Char('u') if control => line.delete_to(0),
-            KeyCode::Char('k') if control => line.delete_to(line.line_end()),
-            KeyCode::Char('w') if control => line.delete_to(line.word_start()),
-            KeyCode::Char('b') if control => line.move_to(line.left()),
-            KeyCode::Char('f') if control => line.move_to(line.right()),
-            KeyCode::Char('r') if control => self.open_history_menu(),
-            KeyCode::Char('p') if control => self.recall(true),
-            KeyCode::Char('n') if control => self.recall(false),
-            KeyCode::Char('b') if alt => line.move_to(line.word_start()),
-            KeyCode::Char('f') if alt => line.move_to(line.word_end()),
-            KeyCode::Char(letter) if !control && !alt => line.insert_char(letter),
-            KeyCode::Backspace => line.delete_to(line.left()),
-            KeyCode::Delete => line.delete_to(line.right()),
-            KeyCode::Left => line.move_to(line.left()),
-            KeyCode::Right => line.move_to(line.right()),
-            KeyCode::Home => line.move_to(line.line_start()),
-            KeyCode::End => line.move_to(line.line_end()),
-            KeyCode::Up => self.recall(true),
-            KeyCode::Down => self.recall(false),
-            _ => return Response::Ignored,
-        }
-        Response::Handled
-    }
-
-    fn enter(&mut self) -> Response<Request> {
-        let text = self.line.text().to_owned();
-        if !crate::session::shell::is_complete(&text) {
-            self.line.move_to(self.line.text().len());
-            self.line.insert_char('\n');
-            return Response::Handled;
-        }
-        self.line.clear();
-        self.remember(&text);
-        Response::Request(Request::Enter(text))
-    }
-
-    /// Adds an entered line to the history.
-    pub(in crate::tui) fn remember(&mut self, text: &str) {
-        self.history_offset = 0;
-        if history::is_kept(text) && self.history.last().is_none_or(|last| last != text) {
-            self.history.push(text.to_owned());
-            self.new_history.push(text.to_owned());
-        }
-    }
-
-    /// Moves to the previous or next history entry.
-    fn recall(&mut self, older: bool) {
-        let to = if older {
-            (self.history_offset + 1).min(self.history.len())
-        } else {
-            self.history_offset.saturating_sub(1)
-        };
-        if to == self.history_offset {
-            return;
-        }
-        if self.history_offset == 0 {
-            self.draft = self.line.text().to_owned();
-        }
-        self.history_offset = to;
-        let text = if to == 0 { self.draft.clone() } else { self.history[self.history.len() - to].clone() };
-        self.line = text.as_str().into();
     }
 }

@@ -5,10 +5,12 @@ mod detours;
 mod editor;
 mod lesson_panel;
 mod lesson_screens;
+mod line_editor;
 pub(crate) mod live;
 mod network;
 mod panes;
 mod policy_lab;
+mod queue;
 mod random;
 mod reading;
 mod slides;
@@ -145,6 +147,8 @@ fn two_branches_are_compared_side_by_side() {
     let mut lab = lab_with_history();
     press(&mut lab, "esc =");
     assert!(export::text(&render(&mut lab, SIZES[1])).contains("No branch to compare"));
+    // The last request is still running, and `seek` would wait for it.
+    press(&mut lab, "ctrl-c");
     lab.enter("seek 20s");
     press(&mut lab, "F space");
     lab.pass(Duration::from_secs(40));

@@ -113,7 +113,7 @@ fn commands_typed_ahead_run_in_order() {
     lab.enter("echo later");
     wait(&mut lab, 1);
     let early = text(&mut lab);
-    assert!(early.contains("powered off"), "a fault does not wait: {early}");
+    assert!(!early.contains("powered off"), "a fault does not overtake a wait: {early}");
     assert!(!early.contains("\nlater") && early.contains("echo later"), "{early}");
     wait(&mut lab, 6);
     let late = text(&mut lab);
@@ -125,7 +125,8 @@ fn commands_typed_ahead_run_in_order() {
     lab.enter("echo never");
     press(&mut lab, "ctrl-c");
     wait(&mut lab, 1);
-    assert!(!text(&mut lab).contains("never"));
+    let cancelled = text(&mut lab);
+    assert!(cancelled.contains("not run: echo never") && !cancelled.contains("$ echo never"), "{cancelled}");
 }
 
 #[test]

@@ -91,6 +91,19 @@ impl LabCommand {
         }
     }
 
+    /// Whether the command injects or repairs a fault.
+    pub(crate) fn is_fault(&self) -> bool {
+        match self {
+            Self::Verb(
+                Verb::Put { .. } | Verb::Backup { .. } | Verb::Restore { .. } | Verb::Image { .. } | Verb::Policy(_),
+            ) => false,
+            Self::Verb(verb) => !verb.is_read_only(),
+            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::HealAll => true,
+            Self::Request(..) | Self::Ssh(_) | Self::Export { .. } | Self::Background(_) => false,
+            Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => false,
+        }
+    }
+
     /// Whether the command only injects a fault or controls the lab, so that it need not wait for a running command.
     pub(crate) fn is_immediate(&self) -> bool {
         match self {

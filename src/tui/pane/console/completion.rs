@@ -18,7 +18,7 @@ impl Console {
         });
         let mut replacement = first[..prefix_len].to_owned();
         if words.len() == 1 {
-            replacement.push(' ');
+            replacement += Completions::separator_after(first);
         }
         if replacement.len() > cursor - completions.start {
             self.line.replace_range(completions.start..cursor, &replacement);

@@ -38,13 +38,15 @@ impl Console {
         if inside.is_empty() {
             return;
         }
-        // Type-ahead is shown below the running command's output.
-        let type_ahead = || self.type_ahead.iter().map(|line| line.to_owned() + "\n").collect();
-        let before: String = if cx.is_busy { type_ahead() } else { prompt.to_string() };
+        let question = if cx.reads_input { self.open_row() } else { None };
+        let before = if cx.is_busy { question.as_deref().unwrap_or_default() } else { prompt };
         let input = wrapped(&format!("{before}{}", self.line.text()), inside.width);
-        let page = usize::from(inside.height).saturating_sub(input.len());
-        let window = self.window(cx, page);
-        let output = Rect { height: window.rows.len() as u16, ..inside };
+        let free_rows = usize::from(inside.height).saturating_sub(input.len());
+        let shows_queue = !self.type_ahead.is_empty() && free_rows > 0;
+        // A command's question is the last row of the output, and the input line takes its place.
+        let shared_rows = usize::from(question.is_some());
+        let window = self.window(cx, free_rows - usize::from(shows_queue) + shared_rows);
+        let output = Rect { height: window.rows.len().saturating_sub(shared_rows) as u16, ..inside };
         if area.height > 2 {
             if let Some(note) = self.draw_output(cx, &window, canvas, output) {
                 canvas.footnote(area, &note);
@@ -54,7 +56,16 @@ impl Console {
             let style = if window.pager.is_some() { StyleRole::Key } else { StyleRole::Quiet };
             canvas.text_right(area.right() - 2, area.y, start, &position, style);
         }
-        self.draw_input(cx, &before, &input, canvas, below(inside, output.height));
+        if shows_queue {
+            canvas.row(inside, output.height, &[(&self.queue_row(cx), StyleRole::Quiet)]);
+        }
+        self.draw_input(cx, before, &input, canvas, below(inside, output.height + u16::from(shows_queue)));
+    }
+
+    /// The queue in one row, so that a long block does not hide the running command.
+    fn queue_row(&self, cx: Context) -> String {
+        let commands: Vec<&str> = self.type_ahead.iter().filter_map(|command| command.lines().next()).collect();
+        cx.labels.render(&t!(ui_queued, count = commands.len(), commands = commands.join("; ")))
     }
 
     /// Draws the rows of the output. Returns a note if wide tables among them hide something.
@@ -107,28 +118,31 @@ impl Console {
 
     /// Draws the rows of the input line, which starts with `before`, and the cursor and the menu.
     fn draw_input(&self, cx: Context, before: &str, lines: &[String], canvas: &mut Canvas<'_>, area: Rect) {
-        let first = lines.len().saturating_sub(area.height.into());
+        let until_cursor = wrapped(&format!("{before}{}", &self.line.text()[..self.line.cursor()]), area.width);
+        let first = lines.len().saturating_sub(area.height.into()).min(until_cursor.len() - 1);
         let style = if cx.is_focused { StyleRole::Plain } else { StyleRole::Quiet };
         let mut end = (area.x, area.y);
-        for (number, line) in (0..).zip(&lines[first..]) {
+        for (number, line) in (0..area.height).zip(&lines[first..]) {
             end = (canvas.row(area, number, &[(line, style)]), area.y + number);
         }
         if !cx.is_focused {
             return;
         }
         canvas.text(end.0, end.1, area.right(), self.suggestion().unwrap_or_default(), StyleRole::Ghost);
-        let until_cursor = wrapped(&format!("{before}{}", &self.line.text()[..self.line.cursor()]), area.width);
         let x = area.x + until_cursor.last().map_or(0, |line| columns(line)).min(area.width - 1);
         let y = area.y + (until_cursor.len() - 1).saturating_sub(first) as u16;
         canvas.set_cursor(x, y);
         if let Some(menu) = &self.menu {
-            draw_menu(cx, canvas, menu, Rect { y, height: 1, ..area });
+            draw_menu(cx, canvas, menu, self.line.text(), Rect { y, height: 1, ..area });
         }
     }
 }
 
 /// Says which rows are out of view and how to reach them, in at most `room` columns.
 fn position(cx: Context, window: &Window<'_>, room: u16) -> String {
+    if window.rows.is_empty() {
+        return String::new();
+    }
     let total = window.output.rows.len();
     let Range { start: first, end: last } = window.span();
     if let count @ 1.. = window.folded() {
@@ -154,7 +168,7 @@ fn position(cx: Context, window: &Window<'_>, room: u16) -> String {
 const MENU_ROWS: usize = 8;
 
 /// Draws the completion menu above the input line.
-fn draw_menu(cx: Context, canvas: &mut Canvas<'_>, menu: &Menu, line: Rect) {
+fn draw_menu(cx: Context, canvas: &mut Canvas<'_>, menu: &Menu, typed: &str, line: Rect) {
     let chosen = menu.chosen.unwrap_or(0);
     let max_rows = usize::from(line.y.saturating_sub(2)).clamp(1, MENU_ROWS);
     let first = (chosen + 1).saturating_sub(max_rows);
@@ -164,13 +178,11 @@ fn draw_menu(cx: Context, canvas: &mut Canvas<'_>, menu: &Menu, line: Rect) {
     let height = u16::try_from(visible.len() + 2).unwrap_or(u16::MAX).min(line.y);
     let rect = Rect { y: line.y - height, height, ..line };
     canvas.clear(rect);
-    let count = cx.labels.render(&t!(
-        ui_completions,
-        first = first + 1,
-        last = first + visible.len(),
-        total = menu.found.len()
-    ));
-    let inside = canvas.pane(rect, &[(&count, StyleRole::Quiet)], true);
+    let title = match menu.found.len() {
+        0 => t!(search_no_match, query = typed),
+        total => t!(ui_completions, first = first + 1, last = first + visible.len(), total),
+    };
+    let inside = canvas.pane(rect, &[(&cx.labels.render(&title), StyleRole::Quiet)], true);
     for (row, (number, (word, description))) in (0..inside.height).zip((first..).zip(visible)) {
         let end = if description.is_empty() { inside.right() } else { inside.x + indent };
         canvas.text(inside.x + 1, inside.y + row, end, word, StyleRole::Strong);

@@ -1,11 +1,13 @@
 //! Prints the session's journal: the typed lines and the output of every terminal.
 
-use super::{Console, words};
+use super::{Console, Context, words};
 use crate::lesson::is_hidden_output;
 use crate::session::{Directive, JournalItem, TerminalId, Timeline};
 
 /// Maximum number of journal entries that are reprinted after a seek.
 const MAX_REPRINTED: usize = 400;
+
+const ERASE_ROW: &str = "\r\x1b[K";
 
 impl Console {
     /// Prints new journal entries. Output of terminals other than `own` is held while a command is running, because
@@ -48,10 +50,30 @@ impl Console {
         self.journal_printed = timeline.journal().count().saturating_sub(MAX_REPRINTED);
     }
 
-    /// Prints a notice of swarmlab's own, after the running command if there is one.
-    pub fn print_notice(&mut self, text: &str, is_busy: bool) {
+    /// Prints output that the journal does not hold.
+    pub fn print_unrecorded(&mut self, text: &str) {
+        self.unrecorded += text;
+        self.print(text);
+    }
+
+    /// Restores that output after `seek` or `undo` has cleared it. Within a block, there was no time to read it.
+    pub fn reprint_unrecorded(&mut self) {
+        self.print(&self.unrecorded.clone());
+    }
+
+    /// Starts a new block.
+    pub fn forget_unrecorded(&mut self) {
+        self.unrecorded.clear();
+    }
+
+    /// Prints a notice of swarmlab's own, after the running command or above its prompt.
+    pub fn print_notice(&mut self, text: &str, cx: Context) {
         let notice = format!("swarmlab: {}\n", crate::report::escaped(text));
-        if is_busy {
+        self.unrecorded += &notice;
+        if cx.reads_input {
+            let prompt = self.open_row().unwrap_or_default();
+            self.print(&format!("{ERASE_ROW}{notice}{prompt}"));
+        } else if cx.is_busy {
             self.deferred_output += &notice;
         } else {
             self.print(&notice);

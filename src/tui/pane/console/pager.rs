@@ -130,9 +130,14 @@ impl Console {
         }
     }
 
-    /// At least `idle` rows, and preferably the whole of the last output.
+    /// At least `idle` rows, and preferably the whole of the last output or of a pasted block.
     pub fn rows(&self, cx: Context, idle: u16) -> Rows {
-        Rows::new(idle.into(), self.last_output(cx).map_or(0, |output| output.rows.len() + CHROME_ROWS))
+        let output = self.last_output(cx).map_or(0, |output| output.rows.len() + CHROME_ROWS);
+        let block = match self.line.text().matches('\n').count() {
+            breaks @ 1.. if cx.is_focused => breaks + CHROME_ROWS,
+            _ => 0,
+        };
+        Rows::new(idle.into(), output.max(block))
     }
 
     /// What is shown in `page` rows: the evidence, the last command's long output from its start, or the end of all.
