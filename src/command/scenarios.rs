@@ -6,6 +6,7 @@ use super::results::Destinations;
 use crate::args::TestArgs;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::scenario::{Override, Plan};
+use crate::session::shell::MAX_SHELL_BYTES;
 use crate::session::{MAX_RECORDING_BYTES, RECORDING_HEAD, Recording};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -66,6 +67,31 @@ fn not_a_scenario(path: &Path) -> String {
          `swarmlab play` or `swarmlab why`",
         super::output::shell_word(&path.to_string_lossy())
     )
+}
+
+/// Reads a script for `swarmlab shell`. For a recording, a scenario or a stack file, the error names the right subcommand.
+pub fn read_script(path: &Path) -> Result<String, String> {
+    let file = super::output::shell_word(&path.to_string_lossy());
+    if is_recording_file(path) {
+        return Err(format!("this is a recording, not a script; open it with `swarmlab play {file}`"));
+    }
+    let text = read_text(path, MAX_SHELL_BYTES as u64)?;
+    // A script may have any name, and may write either kind of file in a here-document, so its start decides.
+    let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    let first_line = lines.find(|line| !line.is_empty() && !line.starts_with('#')).unwrap_or_default();
+    let starts_as_yaml =
+        first_line.split_whitespace().next().is_some_and(|word| word == "---" || (word.ends_with(':') && word != ":"));
+    if starts_as_yaml && is_stack_file(path, &text) {
+        return Err(format!(
+            "this is YAML, not a script; test a stack file with `swarmlab drill {file}`, or copy it into a lab with `put`"
+        ));
+    }
+    let has_format =
+        text.parse::<toml::Table>().is_ok_and(|table| table.get("format").is_some_and(toml::Value::is_integer));
+    if has_format || first_line.starts_with("format =") {
+        return Err(format!("this is a scenario, not a script; run it with `swarmlab run {file}`"));
+    }
+    Ok(text)
 }
 
 /// The text of a scenario and the location of its `[files]`.

@@ -6,19 +6,23 @@ mod editor;
 mod end_of_input;
 mod lesson;
 mod past;
+mod queue;
 mod save;
 mod terminal;
 
 use super::input::read_wanted;
 use super::saving::Saver;
-use super::{locale, project, read_text, stdout};
+use super::scenarios::read_script;
+use super::{locale, project, stdout};
 use crate::args::ShellArgs;
-use crate::docker::{DETACH_KEYS, PromptKind, TERMINAL};
+use crate::docker::{PromptKind, TERMINAL};
 use crate::engine::{Duration, Time, limits};
 use crate::lesson::{LessonPresenter, OpenTrial};
-use crate::session::shell::{MAX_SHELL_BYTES, check_syntax, is_complete, steps};
+use crate::session::mistakes::copying_hint;
+use crate::session::shell::{check_syntax, is_complete, steps};
 use crate::session::{EnterOutcome, Pace, Stop, TerminalId, Timeline, TravelError, greeting};
 use clock::Clock;
+use std::collections::VecDeque;
 use std::io::{BufRead, IsTerminal, Read};
 use std::path::Path;
 use terminal::{PromptInput, Terminal};
@@ -31,7 +35,7 @@ pub fn shell(args: &ShellArgs) -> u8 {
     config.settings.shuffle_ties = args.ties == "shuffled";
     let script = match (&args.commands, &args.script) {
         (Some(commands), _) => Some(commands.clone()),
-        (None, Some(path)) => match read_text(path, MAX_SHELL_BYTES as u64) {
+        (None, Some(path)) => match read_script(path) {
             // Some editors start UTF-8 files with a byte order mark.
             Ok(text) => Some(text.trim_start_matches(BYTE_ORDER_MARK).to_owned()),
             Err(problem) => {
@@ -109,6 +113,8 @@ struct ShellFrontend<'a> {
     status: Option<i32>,
     /// Ctrl-C was pressed, which also discards the rest of a multi-line input.
     cancelled: bool,
+    /// The commands of a pasted block that have not started.
+    queue: VecDeque<String>,
     /// The lesson in progress, if any.
     lesson: Option<LessonPresenter>,
     /// While it is open, it gets the typed lines.
@@ -148,6 +154,7 @@ impl<'a> ShellFrontend<'a> {
             lines_read: 0,
             status: None,
             cancelled: false,
+            queue: VecDeque::new(),
             lesson: None,
             trial: None,
         }
@@ -229,34 +236,6 @@ impl<'a> ShellFrontend<'a> {
         self.timeline.run_and(until, |_| !catching_up.is_slow());
     }
 
-    /// Runs typed or pasted commands in order. Returns false if the session has ended.
-    fn run_typed(&mut self, text: &str) -> bool {
-        let width = self.tty.as_ref().and_then(Terminal::width);
-        self.timeline.resize(self.terminal, width);
-        self.cancelled = false;
-        if text.lines().any(|line| line.len() > limits::LINE_BYTES) {
-            self.notice_stderr(&format!("swarmlab: the line exceeds the limit of {} bytes\n", limits::LINE_BYTES));
-            return true;
-        }
-        if self.handle_lesson_input(text) {
-            return !self.next_lesson_requested();
-        }
-        let steps = steps(text);
-        for step in &steps {
-            // Echo each of several commands, so that its output can be identified.
-            if steps.len() > 1 {
-                self.notice_stdout(&format!("$ {step}\n"));
-            }
-            if !self.enter(step) {
-                return false;
-            }
-            if self.cancelled {
-                break;
-            }
-        }
-        true
-    }
-
     /// Reads commands from a plain prompt or a pipe until the input ends.
     fn run_plain(&mut self) -> u8 {
         let mut pending = String::new();
@@ -302,9 +281,14 @@ impl<'a> ShellFrontend<'a> {
             if !ended && !is_complete(pending.trim_end_matches('\n')) {
                 continue;
             }
+            if self.refuse(&pending) {
+                pending.clear();
+                continue;
+            }
             if let Err(error) = check_syntax(&pending) {
                 let first = self.lines_read + 1 - pending.split_inclusive('\n').count().min(self.lines_read);
                 err!("swarmlab: {}", error.render_from(&pending, first));
+                self.show_copying_hint(&pending);
                 pending.clear();
                 if !self.interactive || ended {
                     return 2;
@@ -385,6 +369,7 @@ impl<'a> ShellFrontend<'a> {
             }
             Err(TravelError::Shell(error)) => {
                 self.notice_stderr(&format!("swarmlab: {}", error.render(text)));
+                self.show_copying_hint(text);
                 self.status = Some(2);
             }
             Err(error) => {
@@ -406,6 +391,15 @@ impl<'a> ShellFrontend<'a> {
         let suggestion = session.suggestion_after(self.terminal, line).map(|text| text.render(self.timeline.locale()));
         if let Some(text) = suggestion.or_else(|| session.hint(self.terminal)) {
             self.notice_stderr(&format!("swarmlab: {text}\n"));
+        }
+    }
+
+    /// Explains a syntax error that comes from copying, if hints are enabled.
+    fn show_copying_hint(&self, line: &str) {
+        if self.hints
+            && let Some(hint) = copying_hint(line)
+        {
+            self.notify(&hint);
         }
     }
 
@@ -521,35 +515,5 @@ impl<'a> ShellFrontend<'a> {
             self.autosave();
         }
         typed
-    }
-
-    /// Reads a line of input for a command, from the terminal or the pipe. Returns `None` after Ctrl-C.
-    fn read_command_input(
-        &mut self,
-        prompt_kind: Option<PromptKind>,
-        question: &str,
-    ) -> Option<Result<Vec<u8>, String>> {
-        if !self.from_stdin {
-            return Some(Err("no input is available in a script".into()));
-        }
-        let Some(tty) = &mut self.tty else {
-            let line = self.read_line();
-            return Some(line.and_then(|line| line.map(String::into_bytes).ok_or("end of input".into())));
-        };
-        loop {
-            let typed = if prompt_kind == Some(PromptKind::Secret) {
-                tty.read_secret(question)
-            } else {
-                tty.read_answer(question)
-            };
-            return match typed {
-                PromptInput::Line(line) => Some(Ok((line + "\n").into_bytes())),
-                // A container's shell handles Ctrl-C by prompting again.
-                PromptInput::Interrupt { .. } if prompt_kind == Some(PromptKind::Command) => continue,
-                PromptInput::Interrupt { .. } => None,
-                PromptInput::Detach => Some(Ok(DETACH_KEYS.into())),
-                PromptInput::End => Some(Err("end of input".into())),
-            };
-        }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::ShellFrontend;
 use crate::command::{printable, stdout};
+use crate::i18n::Text;
 use crate::session::Chunk;
 use regex::Regex;
 use std::io::Write;
@@ -18,6 +19,11 @@ impl ShellFrontend<'_> {
     /// Prints a notice to stderr.
     pub(super) fn notice_stderr(&self, text: &str) {
         emit(true, &self.dimmed(&printable(text)));
+    }
+
+    /// Prints a message of the lab to stderr.
+    pub(super) fn notify(&self, text: &Text) {
+        self.notice_stderr(&format!("swarmlab: {}\n", text.render(self.timeline.locale())));
     }
 
     /// Prints a notice to stdout.

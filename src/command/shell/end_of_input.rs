@@ -2,13 +2,15 @@
 
 use super::ShellFrontend;
 use crate::engine::{Duration, Time, limits};
+use crate::session::keyboard::EndOfInput;
 use crate::session::{Session, Stop};
 
 impl ShellFrontend<'_> {
     /// Returns whether there was an `ssh` session to leave.
     pub(super) fn leave_ssh_session(&mut self) -> bool {
-        let terminal = self.timeline.present().terminal(self.terminal);
-        terminal.is_idle() && terminal.is_in_ssh_session() && !self.timeline.is_past() && self.enter("exit")
+        self.timeline.present().is_idle(self.terminal)
+            && self.timeline.end_of_input(self.terminal) == EndOfInput::InnerShell
+            && self.enter("exit")
     }
 
     /// Lets the background loads of a script finish, and stops those without an end, so that their summaries appear.

@@ -2,7 +2,7 @@
 
 use super::ShellFrontend;
 use crate::command::output;
-use crate::i18n::Text;
+use crate::i18n::{Text, t};
 use crate::session::Export;
 use std::path::Path;
 
@@ -51,12 +51,23 @@ impl ShellFrontend<'_> {
     pub(super) fn save(&self, exports: &[Export], recordings: &[String]) -> bool {
         let mut is_saved = true;
         for export in exports {
-            is_saved &= output::announce(Path::new(&export.local), output::export(export));
+            let is_written = output::announce(Path::new(&export.local), output::export(export));
+            self.confirm_save(&export.local, is_written);
+            is_saved &= is_written;
         }
         for file in recordings {
-            is_saved &= self.saver.save_and_report(Path::new(file), self.timeline.present(), self.lesson.as_ref());
+            let is_written = self.saver.save_and_report(Path::new(file), self.timeline.present(), self.lesson.as_ref());
+            self.confirm_save(file, is_written);
+            is_saved &= is_written;
         }
         is_saved
+    }
+
+    /// A script stays silent, because its output may be data.
+    fn confirm_save(&self, file: &str, is_written: bool) {
+        if is_written && self.interactive {
+            self.notice_stdout(&t!(ui_saved, file).line().render(self.timeline.locale()));
+        }
     }
 
     /// Passes the failure of a line's `save` to a script's `$?` and `set -e`. It is entered as `false`, so that a replay,

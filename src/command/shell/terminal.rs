@@ -11,7 +11,7 @@ use crate::net::HostId;
 use crate::session::history::MAX_ENTRIES;
 use crate::session::path::HistoryFile;
 use crate::session::shell::is_complete;
-use crate::session::{Prompt, Session};
+use crate::session::{Completions, Prompt, Session};
 use crossterm::event::{self, DisableBracketedPaste, Event, KeyCode, KeyModifiers};
 use crossterm::{cursor, execute, terminal};
 use keys::{DETACH, EndOfLineHinter, KeyHandler};
@@ -233,13 +233,14 @@ impl Terminal {
         PromptInput::End
     }
 
-    /// Whether Ctrl-C was pressed since the last call. As in any terminal, it discards the lines typed ahead.
+    /// Whether Ctrl-C was pressed since the last call.
     pub fn interrupted(&self) -> bool {
-        let interrupted = self.interrupted.swap(false, Ordering::Relaxed);
-        if interrupted {
-            self.type_ahead.take();
-        }
-        interrupted
+        self.interrupted.swap(false, Ordering::Relaxed)
+    }
+
+    /// Takes the text that was typed ahead and has been read from the terminal.
+    pub fn take_type_ahead(&self) -> String {
+        self.type_ahead.take()
     }
 
     /// The number of the termination signal, if one was received.
@@ -419,8 +420,7 @@ impl Completer for SessionCompleter {
         let completions = session.complete(*host, text);
         let span = Span::new(completions.start, cursor);
         let suggestion = |found: crate::docker::Completion| Suggestion {
-            // No space after a word that needs a continuation.
-            append_whitespace: !found.word.ends_with(['=', '.']),
+            append_whitespace: !Completions::separator_after(&found.word).is_empty(),
             value: found.word,
             description: Some(found.description).filter(|text| !text.is_empty()),
             span,

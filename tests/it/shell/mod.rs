@@ -3,6 +3,8 @@
 mod bash;
 mod faults;
 mod output;
+#[cfg(unix)]
+mod pasting;
 mod prompt;
 mod random_lines;
 mod repairs;

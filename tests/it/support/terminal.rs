@@ -85,6 +85,11 @@ impl Pty {
         writer.write_all(keys.as_bytes()).and_then(|()| writer.flush()).expect("the terminal is open");
     }
 
+    /// Sends a bracketed paste, and presses Enter.
+    pub fn paste(&self, text: &str) {
+        self.send(&format!("\x1b[200~{}\x1b[201~\r", text.replace('\n', "\r")));
+    }
+
     pub fn text(&self) -> String {
         self.screen.lock().expect("the lock is not poisoned").screen().contents()
     }

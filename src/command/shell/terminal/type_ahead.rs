@@ -15,8 +15,11 @@ impl TypeAhead {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Records a key that the editor has read.
+    /// Records a key or a paste that the editor has read.
     pub fn record(&self, event: &Event) {
+        if let Event::Paste(text) = event {
+            self.text().push_str(&text.replace("\r\n", "\n").replace('\r', "\n"));
+        }
         let Event::Key(key) = event else { return };
         let key = crate::tui::input::without_altgr(key);
         match (key.code, key.modifiers.contains(KeyModifiers::CONTROL)) {

@@ -1,0 +1,126 @@
+//! Pastes blocks into the terminal UI and `swarmlab shell`, in a pseudo-terminal.
+
+use crate::support::sandbox::Sandbox;
+use crate::support::terminal::Pty;
+use crate::support::{root, scratch_folder};
+use std::path::Path;
+use swarmlab::engine::Duration;
+use swarmlab::net::HostId;
+use swarmlab::session::{Input, Recording, Session};
+
+const UI: &[&str] = &["--record", "lab.rec"];
+const SHELL: &[&str] = &["shell", "--record", "lab.rec"];
+
+fn start(home: &Path, args: &[&str]) -> Pty {
+    let terminal = Pty::spawn(true, home, home, args);
+    terminal.wait_for_text("s$");
+    terminal
+}
+
+fn recording(file: &Path) -> Recording {
+    Recording::parse(&std::fs::read_to_string(file).unwrap()).unwrap()
+}
+
+/// The lines that the first terminal has run. A fault that interrupts a command runs in another.
+fn typed(recording: &Recording) -> Vec<&str> {
+    let lines = recording.inputs.iter().filter_map(|entry| match &entry.input {
+        Input::Typed { terminal, text } if terminal.0 == 0 => Some(text.as_str()),
+        _ => None,
+    });
+    lines.collect()
+}
+
+/// The commands of each `lab` block.
+fn blocks(page: &str) -> Vec<Vec<&str>> {
+    let blocks = page.split("```").filter(|block| block.starts_with("lab"));
+    blocks.map(|block| block.lines().filter_map(|line| line.strip_prefix("$ ")).collect()).collect()
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_tutorial_works_when_pasted_block_by_block() {
+    let page = std::fs::read_to_string(root().join("docs/getting-started.md")).unwrap();
+    let blocks = blocks(&page);
+    let mut expected = blocks.concat();
+    expected.truncate(expected.iter().position(|line| line.starts_with("docker service rollback")).unwrap());
+    expected.push("save tutorial.rec");
+    for (name, args) in [("ui", UI), ("shell", &["shell", "--pace", "1000x"])] {
+        let home = scratch_folder(&format!("pasted-tutorial-{name}"));
+        let terminal = start(&home, args);
+        if args == UI {
+            // Alt-] raises the speed.
+            terminal.send(&"\x1b]".repeat(5));
+        }
+        for (number, block) in blocks.iter().enumerate() {
+            terminal.paste(&format!("{}\necho end-'of'-{number}.\n", block.join("\n")));
+            terminal.wait_for_text(&format!("end-of-{number}."));
+            if args != UI {
+                terminal.wait_for_prompt("s$");
+            }
+        }
+        terminal.wait_for_text("Saved tutorial.rec");
+        assert_eq!(terminal.exit_with("exit\r"), 0);
+
+        let saved = recording(&home.join("tutorial.rec"));
+        let mut lines = typed(&saved);
+        lines.retain(|line| !line.starts_with("echo end-"));
+        assert_eq!(lines, expected, "{name}");
+        let mut session = Session::replay(&saved).unwrap().session;
+        let id = session.open(HostId(0), None);
+        session.type_lines(id, "docker service inspect -f '{{.UpdateStatus.State}}' web").unwrap();
+        session.run_terminal(id, session.world().now() + Duration::from_secs(10));
+        assert_eq!(session.take_output(id)[0].text.trim(), "paused", "{name}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_pasted_block_enters_a_container_and_names_what_follows_its_exit() {
+    for (name, args) in [("ui", UI), ("shell", SHELL)] {
+        let home = scratch_folder(&format!("pasted-container-{name}"));
+        let terminal = start(&home, args);
+        terminal.paste("docker run -it nginx sh\nrm -f data\nexit\n$ ls\nexit\ntouch late");
+        terminal.wait_for_text("not run: touch late");
+        terminal.wait_for_clean_exit();
+        assert_eq!(typed(&recording(&home.join("lab.rec"))), ["docker run -it nginx sh", "exit"], "{name}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_block_that_arrives_as_keys_keeps_its_order() {
+    let home = scratch_folder("pasted-keys");
+    let lines = ["docker service create -q nginx", "kill w1", "exit"];
+    assert_eq!(start(&home, UI).exit_with(&(lines.join("\r") + "\r")), 0);
+    assert_eq!(typed(&recording(&home.join("lab.rec"))), lines);
+}
+
+#[test]
+fn a_paste_directly_after_a_line_typed_ahead_runs() {
+    let terminal = start(&scratch_folder("pasted-late"), SHELL);
+    terminal.send("echo one\n\x1b[200~echo 'tw'o\x1b[201~\r");
+    terminal.wait_for_text("\ntwo");
+}
+
+#[test]
+fn the_shell_prompt_does_not_let_cat_empty_a_file() {
+    let terminal = start(&scratch_folder("pasted-cat"), SHELL);
+    terminal.paste("echo 'ke'pt > f\ncat > f\nrm f");
+    terminal.wait_for_text("not run: rm f");
+    terminal.send("cat f\r");
+    terminal.wait_for_text("\nkept");
+}
+
+#[test]
+fn a_file_that_is_no_script_gets_its_subcommand() {
+    let sandbox = Sandbox::empty("no-script");
+    sandbox
+        .write("script", "cat > stack.yml <<EOF\nservices:\n  web:\n    image: nginx\nEOF\nsave a.rec\nsave a.toml\n");
+    sandbox.write("stack", "# A stack\nversion: '3'\nservices:\n  web:\n    image: nginx\n");
+    assert_eq!(sandbox.ok("shell script", ""), "");
+    for (file, subcommand) in [("a.rec", "play"), ("a.toml", "run"), ("stack", "drill")] {
+        let result = sandbox.run(&format!("shell {file}"), "");
+        assert_eq!(result.status, Some(2));
+        assert!(result.stderr.contains(&format!("`swarmlab {subcommand} {file}`")), "{}", result.stderr);
+    }
+}
