@@ -9,7 +9,7 @@ import { Lab, type Origin, type TabState } from "./lab/lab";
 import { decompress, formatLink, type Link, parseLink, randomSeed } from "./link";
 import { chooseLanguage, language, t } from "./messages";
 import { dismiss, notices, notify, report } from "./notices";
-import { requestPersistence } from "./persistence";
+import { checkPersistence } from "./persistence";
 import { presentationOf } from "./present/presentations";
 import { type Files, Problem } from "./protocol";
 import { chosenMode } from "./settings";
@@ -92,7 +92,7 @@ export class App {
   /** Without a working simulator, each version gets a row, so that all work can still be downloaded or deleted. */
   async listSavedWork() {
     const labs = storage.savedLabs();
-    if (labs.length) requestPersistence();
+    if (labs.length) checkPersistence();
     if (this.configured && !this.hasListingFailed) {
       try {
         this.savedWork.value = await this.simulator.call("savedWork", storage.storeItems());
@@ -295,7 +295,7 @@ export class App {
     notices.value = [];
     for (const warning of warnings) notify(warning);
     if (lesson) warnOfDamage();
-    if (saved) requestPersistence();
+    if (saved) checkPersistence();
     const lab = new Lab(this.simulator, origin, lesson, saved ?? undefined, (next) =>
       this.go(next ? { lesson: next } : {}),
     );
