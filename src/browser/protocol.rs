@@ -127,6 +127,8 @@ pub enum Input {
     /// The keys of a presentation remote.
     Forward,
     Back,
+    /// Shows or hides the console of the presenting mode.
+    Console(bool),
     /// Reruns side 0 or 1 of the comparison with these commands. An empty line is the session as it was typed.
     Compare(usize, String),
     /// Starts to run the comparison over many seeds.

@@ -15,7 +15,7 @@ use crate::session::{Export, Session};
 use crate::store::{Autosave, LocalStorage, Notice, Store};
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use crate::tui::keymap::{self, Action};
-use crate::tui::{Lab, TerminalAction, export};
+use crate::tui::{DiagramInput, Lab, TerminalAction, export};
 use crate::{scenario, session};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use ratatui::buffer::Buffer;
@@ -165,10 +165,12 @@ impl Running {
                 }
             }
             Input::SaveWarning(warning) => lab.set_save_warning(warning.map(Text::Verbatim)),
+            Input::Picture(DiagramInput::Presenting(on)) => lab.switch_presenting(on),
             Input::Picture(input) => lab.diagram_input(input),
             Input::Pane(input) => return Ok(lab.pane_input(input)),
             Input::Forward => _ = lab.go_forward(),
             Input::Back => _ = lab.go_back(),
+            Input::Console(is_shown) => lab.show_console(is_shown),
             Input::Compare(side, line) => {
                 lab.compare_policies(side, &line).map_err(|error| Problem::new("bad_policy", error.render(&line)))?;
             }

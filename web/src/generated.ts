@@ -270,7 +270,7 @@ export type HostFault = "off" | "daemonDown" | "starting" | "paused" | "locked";
 
 export type IgnoredFinding = { id: string, message: string, reason: string, };
 
-export type Input = { "key": string } | { "text": string } | { "paste": string } | { "click": [number, number] } | { "resize": [number, number] } | { "tick": number } | { "upload": { [key in string]: string } } | "pause" | "slower" | "faster" | "forward" | "back" | { "compare": [number, string] } | "runSeeds" | "closeSeeds" | { "graphical": boolean } | "keep" | { "conflict": { items: { [key in string]: string }, retry: boolean, } } | { "saveWarning": string | null } | { "picture": DiagramInput } | PaneInput;
+export type Input = { "key": string } | { "text": string } | { "paste": string } | { "click": [number, number] } | { "resize": [number, number] } | { "tick": number } | { "upload": { [key in string]: string } } | "pause" | "slower" | "faster" | "forward" | "back" | { "console": boolean } | { "compare": [number, string] } | "runSeeds" | "closeSeeds" | { "graphical": boolean } | "keep" | { "conflict": { items: { [key in string]: string }, retry: boolean, } } | { "saveWarning": string | null } | { "picture": DiagramInput } | PaneInput;
 
 export type LaneSpan<T> = { from: number, to: number, label: T, };
 
@@ -505,6 +505,15 @@ correct: number | null, };
 export type PollOption = { letter: string, text: string, votes: number, };
 
 /**
+ * What a graphical front end shows below the diagram while it presents.
+ */
+export type PresentationView = { showsSlide: boolean, showsConsole: boolean,
+/**
+ * The keys of a remote return to the script.
+ */
+offersReturn: boolean, };
+
+/**
  * The id of a message in `web/locales`, and the library's own diagnostic.
  */
 export type Problem = { id: string, detail: string,
@@ -654,6 +663,11 @@ export type SavedRow = { versions: Array<string>, best: string, progress: string
  * The saved labs, by id.
  */
 export type SavedWork = { rows: Array<SavedRow>, damaged: Array<string>, };
+
+/**
+ * What the console keeps in view: the end of the output, the last command, or a completed step's evidence.
+ */
+export type ScrollAnchor = "end" | "command" | "evidence";
 
 export type SeedsProgress = { "running": number } | { "finished": { summary: string, legend: string, } } | { "failed": string };
 
@@ -981,4 +995,4 @@ export type Workspace = {
 /**
  * Null during an incident.
  */
-picture: Picture | null, output: Array<OutputLine>, prompt: PromptView, lesson: Panel | null, editor: EditorView | null, };
+picture: Picture | null, output: Array<OutputLine>, anchor: ScrollAnchor, prompt: PromptView, lesson: Panel | null, editor: EditorView | null, presentation: PresentationView, };

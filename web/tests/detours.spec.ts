@@ -11,9 +11,11 @@ import {
   keepScreenshot,
   LAPTOP,
   nextStop,
+  paste,
   paused,
   prompt,
   run,
+  shows,
   test,
 } from "./support";
 
@@ -26,7 +28,7 @@ test("Page Down returns from a detour to the stop that was left", async ({ page 
   await nextStop(page, 2);
   const caption = await page.locator(".slide-caption").innerText();
   await click(page, "Console");
-  await prompt(page).focus();
+  await expect(prompt(page)).toBeFocused();
   await run(page, "wait 10s");
   await run(page, "kill w1");
   await expect(page.getByRole("button", { name: /PageDown/ })).toBeInViewport();
@@ -34,6 +36,38 @@ test("Page Down returns from a detour to the stop that was left", async ({ page 
   await page.keyboard.press("PageDown");
   await expect(page.locator(".slide")).toHaveAttribute("data-stop", "2");
   await expect(page.locator(".slide-caption")).toHaveText(caption);
+  await nextStop(page, 3);
+});
+
+test("a question at a stop hides the ending, and Page Down returns to the slide", async ({ page }) => {
+  await page.goto("#scenario=demo-quorum-loss&present");
+  await paused(page);
+  await nextStop(page, 1);
+  await nextStop(page, 2);
+  const track = page.getByRole("slider");
+  const end = await track.getAttribute("aria-valuemax");
+  const ways = [
+    () => page.keyboard.type("docker node ls"),
+    () => paste(page, "docker node ls"),
+    async () => {
+      await click(page, "Console");
+      await page.keyboard.type("docker node ls");
+    },
+  ];
+  for (const ask of ways) {
+    await ask();
+    await expect(prompt(page)).toHaveValue("docker node ls");
+    await run(page, "");
+    await shows(page, "MANAGER STATUS");
+    await expect(track).toHaveAttribute("aria-valuemax", String(end));
+    await expect(page.locator(".timeline-return")).toHaveCount(0);
+    await expect(page.getByRole("button", { name: /PageDown/ })).toBeInViewport();
+    await keepScreenshot(page, "question");
+    await page.keyboard.type("half a line");
+    await page.keyboard.press("PageDown");
+    await expect(page.locator(".slide")).toHaveAttribute("data-stop", "2");
+    await expect(prompt(page)).toHaveValue("");
+  }
   await nextStop(page, 3);
 });
 

@@ -213,3 +213,33 @@ for (const answer of ["granted", "refused", "unavailable"]) {
     await expect(page.getByText(/may delete.*Download/)).toHaveCount(warnings);
   });
 }
+
+test("watching and presenting never ask for persistent storage", async ({ page }) => {
+  await page.addInitScript(() => {
+    navigator.storage.persist = async () => {
+      sessionStorage.hasAsked = true;
+      return false;
+    };
+  });
+  const hasAsked = () => page.evaluate(() => "hasAsked" in sessionStorage);
+  const warning = page.getByRole("button", { name: /may delete.*Download/ });
+  await openSandbox(page, "#traffic");
+  await expect(warning).toBeVisible();
+  await page.reload();
+  await expect(warning).toBeVisible();
+  await home(page);
+  await expect(page.locator("#saved")).toBeVisible();
+
+  await page.goto("#scenario=demo-quorum-loss&present");
+  await expect(page.locator(".slide")).toBeVisible();
+  await page.keyboard.type("kill w1\n");
+  await page.waitForFunction(() =>
+    Object.values(localStorage).some((item) => /fingerprint.*kill w1|kill w1.*fingerprint/s.test(item)),
+  );
+  await paused(page);
+  expect(await hasAsked()).toBe(false);
+
+  await click(page, "Stop presenting");
+  await run(page, "kill w2");
+  await expect.poll(hasAsked).toBe(true);
+});

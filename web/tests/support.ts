@@ -84,6 +84,13 @@ export async function type(page: Page, line: string) {
   await page.keyboard.press("Enter");
 }
 
+/** Pastes text from the real clipboard. */
+export async function paste(page: Page, text: string) {
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.evaluate((text) => navigator.clipboard.writeText(text), text);
+  await page.keyboard.press("ControlOrMeta+v");
+}
+
 /** Presses a key for each character. Unlike `keyboard.type`, it also does so for a tab. */
 export async function keys(page: Page, text: string) {
   for (const part of text.split(/(\t)/)) await (part === "\t" ? page.keyboard.press("Tab") : page.keyboard.type(part));

@@ -82,6 +82,10 @@ impl Lab {
         if self.focus != Focus::Prompt || self.narration.slides(&self.timeline).is_empty() {
             return false;
         }
+        // A graphical front end has a scroll bar instead of pages.
+        if self.is_graphical {
+            return true;
+        }
         let height = self.layout(self.size).unwrap_or_default().console.height;
         !self.console.has_rows_below(self.console_context(), height)
     }

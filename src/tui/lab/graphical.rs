@@ -5,6 +5,7 @@
 use crate::lesson::Panel;
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
 use crate::tui::keymap::{self, Action};
+use crate::tui::lab::presenting::PresentationView;
 use crate::tui::lab::{Focus, Lab, TerminalAction};
 use crate::tui::layout::SMALLEST;
 use crate::tui::line::LineBuffer;
@@ -84,9 +85,21 @@ pub enum PaneInput {
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub(crate) struct Panes<'a> {
     output: Vec<OutputLine<'a>>,
+    anchor: ScrollAnchor,
     prompt: PromptView<'a>,
     lesson: Option<Panel>,
     editor: Option<EditorView<'a>>,
+    presentation: PresentationView,
+}
+
+/// What the console keeps in view: the end of the output, the last command, or a completed step's evidence.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+enum ScrollAnchor {
+    End,
+    Command,
+    Evidence,
 }
 
 /// The text, whether it belongs to a table, the prompt that it starts with if it is a command, its cell under ERROR if
@@ -175,14 +188,38 @@ impl Lab {
             Some(own) => own.lesson.presenter.trial_panel(own.trial, &self.timeline),
             None => self.lesson.as_ref().map(|lesson| lesson.panel(&self.timeline)),
         };
-        Panes { output: output.collect(), prompt, lesson, editor }
+        let presentation = self.presentation_view();
+        Panes { output: output.collect(), anchor: self.scroll_anchor(), prompt, lesson, editor, presentation }
+    }
+
+    fn scroll_anchor(&self) -> ScrollAnchor {
+        // The editor is a running command too, but a file that is printed beside it is read from the top.
+        if self.is_command_running() && self.editor.is_none() {
+            ScrollAnchor::End
+        } else if self.console.follows_evidence() && !self.console.evidence().is_empty() {
+            ScrollAnchor::Evidence
+        } else {
+            ScrollAnchor::Command
+        }
+    }
+
+    /// Whether the input gives the prompt the focus, which during a presentation also shows the console.
+    fn focuses_prompt(&self, input: &PaneInput) -> bool {
+        match input {
+            PaneInput::Columns(_) | PaneInput::Lesson(_) | PaneInput::Fork(_) | PaneInput::Now => false,
+            // Without a script to leave, a fault from a menu must not shrink the presented diagram.
+            PaneInput::Run(_) => self.has_script(),
+            _ => true,
+        }
     }
 
     /// Applies an input of a graphical front end.
     pub fn pane_input(&mut self, input: PaneInput) -> TerminalAction {
         self.catch_up();
         self.forget_word();
-        self.focus = Focus::Prompt;
+        if self.focuses_prompt(&input) {
+            self.focus = Focus::Prompt;
+        }
         self.changed = true;
         // The front end scrolls long output itself.
         self.console.close_pager();

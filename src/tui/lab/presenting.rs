@@ -7,9 +7,21 @@ use crate::scenario::{Plan, Scenario};
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
 use crate::tui::pane::narration::Narration;
 use crate::tui::pane::slide::SlideView;
+use serde::Serialize;
 
 /// Index of the speed at which a presentation plays until the user chooses one.
 const SPEED: usize = 3;
+
+/// What a graphical front end shows below the diagram while it presents.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+pub(super) struct PresentationView {
+    shows_slide: bool,
+    shows_console: bool,
+    /// The keys of a remote return to the script.
+    offers_return: bool,
+}
 
 impl Lab {
     /// Shows the description and the step names of the scenario whose run the timeline holds.
@@ -44,10 +56,32 @@ impl Lab {
         self.narration.set_finding(text);
     }
 
+    /// Starts or ends the presenting mode of a graphical front end. Only a lesson starts with its console shown.
+    pub(crate) fn switch_presenting(&mut self, on: bool) {
+        self.set_presenting(on);
+        self.show_console(!on || self.lesson().is_some());
+    }
+
+    /// Shows or hides the console of the presenting mode.
+    pub(crate) fn show_console(&mut self, is_shown: bool) {
+        // An open editor takes all keys, and an incident has nothing but the console to show.
+        let is_needed = self.editor.is_some() || self.is_restricted();
+        self.focus = if is_shown || is_needed { Focus::Prompt } else { Focus::View };
+        self.changed = true;
+    }
+
+    pub(super) fn presentation_view(&self) -> PresentationView {
+        PresentationView {
+            shows_slide: self.shows_slide(),
+            shows_console: self.focus == Focus::Prompt,
+            offers_return: self.offers_return(),
+        }
+    }
+
     /// The forward key of a presentation remote. In a lesson, it runs the next suggested command or continues.
     pub(crate) fn go_forward(&mut self) -> bool {
         self.changed = true;
-        if self.is_on_detour() {
+        if self.offers_return() {
             self.return_to_script();
             return true;
         }
@@ -59,7 +93,7 @@ impl Lab {
 
     /// Returns to the previous stop. Returns whether there is anything to present.
     pub(crate) fn go_back(&mut self) -> bool {
-        if self.is_on_detour() {
+        if self.offers_return() {
             self.return_to_script();
             return true;
         }

@@ -1,6 +1,7 @@
 //! The data behind the web page's diagram, timeline and menus.
 
 mod menus;
+mod presenting;
 mod subjects;
 mod truth;
 

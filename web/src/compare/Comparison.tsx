@@ -20,7 +20,6 @@ interface Props {
   lab: Lab;
   picture: Picture;
   comparison: ComparisonView;
-  onOutput?(): void;
 }
 
 export const Comparison = (props: Props) => (
@@ -54,8 +53,8 @@ function withoutIdleManagers(cluster: Diagram): Diagram {
 const isIdle = ({ fault, taskCount, notes }: HostCard) =>
   !fault && !taskCount && notes.length === 1 && notes[0]?.text === "Drain";
 
-function Side({ lab, picture, comparison, onOutput, side, index }: Props & { side: SideView; index: number }) {
-  const { onClick, menu } = useMenu(lab, { onOutput, isRerun: side.line !== "" });
+function Side({ lab, picture, comparison, side, index }: Props & { side: SideView; index: number }) {
+  const { onClick, menu } = useMenu(lab, { isRerun: side.line !== "" });
   const [id, name] = [useId(), SIDE_NAMES[index] ?? ""];
   const { cluster, reservations, label, error } = side;
   return (

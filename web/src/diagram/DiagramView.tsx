@@ -14,12 +14,10 @@ import "./diagram.css";
 interface Props {
   lab: Lab;
   picture: Picture;
-  /** Called when a menu entry prints to the console. */
-  onOutput?(): void;
 }
 
-export function DiagramView({ lab, picture, onOutput }: Props) {
-  const { onClick, menu } = useMenu(lab, { onOutput });
+export function DiagramView({ lab, picture }: Props) {
+  const { onClick, menu } = useMenu(lab);
   const { cluster, timeline } = picture;
   // A lesson and a scenario say themselves what to do next.
   const isFree = !lab.lesson && !lab.origin.scenario && !timeline.past;

@@ -13,14 +13,12 @@ const SIGNS = { explain: "question", manage: "check", repair: "check", fault: "b
 const MARGIN = 8;
 
 interface Options {
-  /** Called when an entry prints to the console. */
-  onOutput?(): void;
   /** The diagram shows a rerun. The lab's tasks and explanations would describe another run, so only faults are offered. */
   isRerun?: boolean;
 }
 
 /** A click handler for a diagram, and the menu that it has opened. */
-export function useMenu(lab: Lab, { onOutput, isRerun }: Options) {
+export function useMenu(lab: Lab, { isRerun }: Options = {}) {
   const [opened, setOpened] = useState<{ menu: Menu; anchor: DOMRect }>();
 
   const open = async (clicked: SVGElement | HTMLElement) => {
@@ -37,7 +35,7 @@ export function useMenu(lab: Lab, { onOutput, isRerun }: Options) {
     const entry = opened?.menu.entries.find((entry) => entry.command === command);
     if (entry) lab.send({ run: entry.command });
     if (entry?.kind !== "explain") return;
-    onOutput?.();
+    lab.send({ console: true });
     document.querySelector(".console")?.scrollIntoView({ block: "nearest" });
   };
   const onClick = (event: Event) => {

@@ -1,7 +1,7 @@
 // The output of commands, and the prompt below it.
 
-import { useComputed } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { ScrollAnchor } from "../generated";
 import { type Reference, references } from "../manual";
 import { t } from "../messages";
 import { Button } from "../ui/Button";
@@ -52,13 +52,14 @@ function evidenceSpan(log: HTMLElement): { top: number; bottom: number } | undef
   return { top: first.offsetTop - MARGIN_PX, bottom: last.offsetTop + last.offsetHeight + MARGIN_PX };
 }
 
-/** Where long output is shown from: its command, or as near to that as a step's evidence allows. */
-function restingTop(log: HTMLElement): number {
+/** The scroll position that shows the anchor. Evidence is shown with as much of the last command as fits. */
+function restingTop(log: HTMLElement, anchor: ScrollAnchor): number {
   const command = [...log.querySelectorAll<HTMLElement>(".console-command")].at(-1);
-  if (!command) return log.scrollHeight;
+  if (!command || anchor === "end") return log.scrollHeight;
   const start = command.offsetTop - MARGIN_PX;
   const span = evidenceSpan(log);
-  return span ? Math.min(Math.max(start, span.bottom - log.clientHeight), span.top) : start;
+  if (!span || anchor === "command") return start;
+  return Math.min(Math.max(start, span.bottom - log.clientHeight), span.top);
 }
 
 /** The height of the last command with its output. */
@@ -73,17 +74,15 @@ function Output({ lab, keepsColumns }: { lab: Lab; keepsColumns?: boolean }) {
   const lines = lab.output.value;
   const tables = useMemo(() => tableColumns(lines), [lines]);
   const links = useMemo(() => references(lines.map(([text, , prompt]) => text.slice(prompt?.length))), [lines]);
-  const busy = useComputed(() => lab.prompt.value?.busy).value;
 
   const scroll = () => {
     if (!log.current) return;
     const span = evidenceSpan(log.current);
     log.current.style.setProperty("--output-height", `${lastOutputHeight(log.current)}px`);
     log.current.style.setProperty("--evidence-height", `${span ? span.bottom - span.top : 0}px`);
-    const followsOutput = lab.prompt.peek()?.busy && !lab.editor.peek();
-    log.current.scrollTo(0, followsOutput ? log.current.scrollHeight : restingTop(log.current));
+    log.current.scrollTo(0, restingTop(log.current, lab.anchor.peek()));
   };
-  useLayoutEffect(scroll, [lines, busy]);
+  useLayoutEffect(scroll, [lines, lab.anchor.value]);
 
   useEffect(() => {
     let reported = 0;

@@ -16,7 +16,7 @@ import { Suggestions } from "./Suggestions";
 import { Terminal } from "./Terminal";
 
 export function LabPage({ lab }: { lab: Lab }) {
-  useEffect(keepFocusInPrompt, []);
+  useEffect(() => keepFocusInPrompt(lab), [lab]);
   return (
     <main id="lab" data-state={lab.state}>
       {lab.mode.value === "terminal" ? <Terminal lab={lab} /> : <Workspace lab={lab} />}

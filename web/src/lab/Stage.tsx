@@ -15,12 +15,10 @@ const INTRODUCTION = 10_000;
 interface Props {
   lab: Lab;
   isSlide?: boolean;
-  /** Called when a menu entry prints to the console. */
-  onOutput?(): void;
 }
 
 /** Empty during an incident. The page's layout places each child by itself. */
-export function Stage({ lab, isSlide = false, onOutput }: Props) {
+export function Stage({ lab, isSlide = false }: Props) {
   const picture = lab.picture.value;
   if (!picture) return <div class="stage" />;
   const { comparison } = picture;
@@ -28,9 +26,9 @@ export function Stage({ lab, isSlide = false, onOutput }: Props) {
     <div class="stage">
       {!isSlide && <About picture={picture} />}
       {comparison ? (
-        <Comparison lab={lab} picture={picture} comparison={comparison} onOutput={onOutput} />
+        <Comparison lab={lab} picture={picture} comparison={comparison} />
       ) : (
-        <DiagramView lab={lab} picture={picture} onOutput={onOutput} />
+        <DiagramView lab={lab} picture={picture} />
       )}
       <Timeline lab={lab} picture={picture} isSlide={isSlide}>
         {comparison && <Fault lab={lab} picture={picture} comparison={comparison} />}

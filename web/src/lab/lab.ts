@@ -9,14 +9,16 @@ import type {
   OutputLine,
   Panel,
   Picture,
+  PresentationView,
   PromptView,
   Saved,
+  ScrollAnchor,
   Update,
 } from "../generated";
 import type { Link } from "../link";
 import { t } from "../messages";
 import { dismiss, notify, report } from "../notices";
-import { requestPersistence } from "../persistence";
+import { checkPersistence, requestPersistence } from "../persistence";
 import { Problem } from "../protocol";
 import type { Mode } from "../settings";
 import type { Simulator } from "../simulator";
@@ -30,6 +32,13 @@ const MAX_TICK_MS = 200;
 const CHECKPOINT_MS = 1000;
 /** They cover the cluster, so the next command dismisses them. */
 const UPLOAD_NOTICES = ["upload_notes", "uploaded", "uploaded_stack"];
+/** The inputs with which the simulator may change the prompt's line. */
+const LINE_EDITS = ["press", "type", "paste", "insert", "complete", "forward", "back"];
+/** The inputs that are the user's own work, although they add nothing to the command history. */
+const OTHER_WORK = ["lesson", "upload", "save"];
+
+const isOneOf = (input: Input, names: string[]) =>
+  names.some((name) => (typeof input === "string" ? name === input : name in input));
 
 /** Kept in `history.state`, so that each tab reloads its own lab while the address stays a link that others can open. */
 export interface TabState extends Position {
@@ -59,6 +68,8 @@ export class Lab {
   readonly isStored = signal(true);
 
   readonly output = signal<OutputLine[]>([]);
+  readonly anchor = signal<ScrollAnchor>("end");
+  readonly presentation = signal<PresentationView>({ showsSlide: false, showsConsole: true, offersReturn: false });
   readonly prompt = signal<PromptView | undefined>(undefined);
   readonly lessonView = signal<Panel | null>(null);
   /** Null during an incident, which shows only what Docker reports. */
@@ -81,6 +92,8 @@ export class Lab {
   address = location.href;
   private tab: TabState | null = null;
   private pending = 0;
+  /** A lab may also be saved while the user only watches it. */
+  private hasOwnWork = false;
   /** Zero while the lab is paused, so that a pause is not made up for, whereas a slow frame is. */
   private lastTick = 0;
   private tickTimer?: number;
@@ -110,9 +123,7 @@ export class Lab {
 
   async apply(input: Input): Promise<void> {
     if (!this.active) return;
-    const edits = Number(
-      typeof input === "object" && ["press", "type", "insert", "complete"].some((name) => name in input),
-    );
+    const edits = Number(isOneOf(input, LINE_EDITS));
     this.pending++;
     this.pendingEdits += edits;
     this.state.value = "busy";
@@ -122,6 +133,7 @@ export class Lab {
     });
     this.origin.title = update.title ?? this.origin.title;
     this.hasUnsavedText = update.unsavedText;
+    if (update.history.length || isOneOf(input, OTHER_WORK)) this.hasOwnWork = true;
     if (update.history.length) addToHistory(update.history);
     if (update.history.length || update.saved.isWork) UPLOAD_NOTICES.forEach(dismiss);
     for (const [name, text] of update.downloads) downloadChecked(this.simulator, name, text);
@@ -177,7 +189,8 @@ export class Lab {
   private async store({ writes, isWork, lab, split, at, view }: Saved) {
     if (!writes.length) return;
     if (!applyWrites(writes)) return this.apply({ conflict: { items: storeItems(), retry: isWork } });
-    requestPersistence();
+    if (this.hasOwnWork && !this.presenting.value) requestPersistence();
+    else checkPersistence();
     // The file that it names may no longer be the best.
     if (isWork) dismiss("submission");
     if (split) notify(new Problem("other_tab"), "status");
@@ -227,6 +240,8 @@ export class Lab {
   private show({ screen, panes, running, speed, lessonText }: Update) {
     if (screen) this.frame.value = screen;
     if (panes?.output) this.output.value = panes.output;
+    if (panes?.anchor) this.anchor.value = panes.anchor;
+    if (panes?.presentation) this.presentation.value = panes.presentation;
     if (panes?.prompt) this.prompt.value = panes.prompt;
     if (panes?.lesson !== undefined) this.lessonView.value = panes.lesson;
     if (panes?.picture !== undefined) this.picture.value = panes.picture;

@@ -1,11 +1,13 @@
 // The presenting mode: the diagram in large type, with captions and the audience's votes.
 
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useState } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import type { Input } from "../generated";
+import { focusPrompt, isInField } from "../lab/focus";
 import type { Lab } from "../lab/lab";
 import { Stage } from "../lab/Stage";
 import { t } from "../messages";
+import { isTouchScreen } from "../settings";
 import { Button } from "../ui/Button";
 import { Icon } from "../ui/Icon";
 import { Slide } from "./Slide";
@@ -20,10 +22,23 @@ function remoteInput(lab: Lab, isForward: boolean): Input {
   return lab.lessonView.value?.past === false ? "forward" : { picture: "nextEvent" };
 }
 
+/** What a key does to the prompt while a slide covers it, so that the browser cannot type there. */
+function typedInput(lab: Lab, event: KeyboardEvent): Input | undefined {
+  if (event.ctrlKey || event.metaKey || event.altKey || isInField(event)) return undefined;
+  if (/^\S$/u.test(event.key)) return { type: event.key };
+  // These keys start no command, but may follow its first letter before the console has appeared.
+  const following: Record<string, Input> = {
+    " ": { type: " " },
+    Enter: { press: "enter" },
+    Backspace: { press: "backspace" },
+  };
+  return lab.pendingEdits ? following[event.key] : undefined;
+}
+
 /** `children` are the lesson panel, the console and the metrics. */
 export function Present({ lab, children }: { lab: Lab; children: ComponentChildren }) {
   const picture = lab.picture.value;
-  const [showsConsole, setShowsConsole] = useState(lab.lessonView.value !== null);
+  const { showsSlide, showsConsole, offersReturn } = lab.presentation.value;
   const close = () => {
     lab.presenting.value = false;
   };
@@ -35,9 +50,12 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
     // The mode also works in a window, where full screen is refused or missing.
     document.documentElement.requestFullscreen?.().catch(() => {});
     const onKeyDown = (event: KeyboardEvent) => {
-      if (event.key === "Enter" && event.target instanceof HTMLTextAreaElement) setShowsConsole(true);
       if (event.defaultPrevented || document.querySelector("dialog[open], .editor")) return;
       if (event.key === "Escape") close();
+      const input = lab.presentation.value.showsSlide && typedInput(lab, event);
+      if (!input) return;
+      event.preventDefault();
+      lab.send(input);
     };
     // Presentation remotes send Page Up and Page Down. The diagram and the timeline use these keys themselves,
     // but a click on them must not stop a slide show or a lesson.
@@ -60,14 +78,14 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
     };
   }, [lab]);
 
-  // The console takes the slide's place for as long as a detour lasts.
-  const isOnDetour = picture?.isOnDetour ?? false;
-  useLayoutEffect(() => setShowsConsole(isOnDetour || lab.lessonView.value !== null), [lab, isOnDetour]);
+  useLayoutEffect(() => {
+    // Some browsers leave the focus in a field that has been hidden.
+    if (showsSlide) document.getElementById("prompt")?.blur();
+    else if (!isTouchScreen()) focusPrompt();
+  }, [showsSlide]);
 
-  // Without a diagram, as in an incident, the console is all there is to show.
-  const hasConsole = showsConsole || !picture || lab.editor.value !== null;
-  const slide = !hasConsole && picture?.slide;
-  const kinds = [!hasConsole && "present-no-console", picture?.poll && "present-poll", slide && "present-slides"];
+  const slide = showsSlide && picture?.slide;
+  const kinds = [!showsConsole && "present-no-console", picture?.poll && "present-poll", slide && "present-slides"];
   return (
     <div class={["present", ...kinds].filter(Boolean).join(" ")}>
       <div class="present-bar">
@@ -75,12 +93,12 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
         <p class="present-caption" aria-live="polite">
           {!slide && picture?.step}
         </p>
-        {isOnDetour && <Button class="primary" label={t("present_return")} onClick={() => lab.send("forward")} />}
+        {offersReturn && <Button class="primary" label={t("present_return")} onClick={() => lab.send("forward")} />}
         <button
           type="button"
           class="button quiet"
-          aria-pressed={hasConsole}
-          onClick={() => setShowsConsole(!showsConsole)}
+          aria-pressed={showsConsole}
+          onClick={() => lab.send({ console: !showsConsole })}
         >
           <Icon name="terminal" />
           <span>{t("present_console")}</span>
@@ -92,7 +110,7 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
       </div>
       {picture?.poll && <Votes key={picture.poll.question} lab={lab} poll={picture.poll} />}
       <PollResult lab={lab} />
-      <Stage lab={lab} isSlide={Boolean(slide)} onOutput={() => setShowsConsole(true)} />
+      <Stage lab={lab} isSlide={Boolean(slide)} />
       {slide && <Slide lab={lab} slide={slide} />}
       {children}
     </div>

@@ -34,7 +34,10 @@ interface Props {
 }
 
 export function Timeline({ lab, picture, isSlide, children }: Props) {
-  const timeline = (isSlide && picture.slideTimeline) || picture.timeline;
+  // The audience must not see the later stops, whether the slide or the console is shown.
+  const elapsed = lab.presenting.value ? picture.slideTimeline : null;
+  const timeline = elapsed ?? picture.timeline;
+  const hidesFuture = elapsed !== null;
   const running = lab.running.value;
   // A lesson and a comparison need the room, so their lanes wait until they are asked for or have something to teach.
   const [choice, setChoice] = useState<boolean>();
@@ -49,7 +52,7 @@ export function Timeline({ lab, picture, isSlide, children }: Props) {
   return (
     <section class={timeline.past ? "timeline timeline-past" : "timeline"} aria-label={t("timeline")}>
       <div class="timeline-controls">
-        {!isSlide && control("previous", "timeline_previous", () => send("previousEvent"))}
+        {!hidesFuture && control("previous", "timeline_previous", () => send("previousEvent"))}
         <button
           type="button"
           class="button compact primary"
@@ -59,7 +62,7 @@ export function Timeline({ lab, picture, isSlide, children }: Props) {
         >
           <Icon name={running ? "pause" : "play"} />
         </button>
-        {!isSlide && control("next", "timeline_next", () => send("nextEvent"))}
+        {!hidesFuture && control("next", "timeline_next", () => send("nextEvent"))}
         <span class="timeline-clock">{clock(timeline.now)}</span>
         {control("minus", "slower", () => lab.send("slower"))}
         <span class="timeline-speed">{t("speed", { speed: lab.speed.value })}</span>
@@ -70,7 +73,7 @@ export function Timeline({ lab, picture, isSlide, children }: Props) {
             {picture.event}
           </p>
         )}
-        {timeline.past && (
+        {timeline.past && !hidesFuture && (
           <button type="button" class="button timeline-return" onClick={() => send("present")}>
             {t("timeline_return")}
             <Sign name="arrow" />
@@ -85,7 +88,9 @@ export function Timeline({ lab, picture, isSlide, children }: Props) {
         )}
         {!lab.presenting.value && <Key />}
       </div>
-      {showsLanes && <Scrubber lab={lab} lanes={timeline} cluster={picture.cluster} isSlide={isSlide} />}
+      {showsLanes && (
+        <Scrubber lab={lab} lanes={timeline} cluster={picture.cluster} isSlide={isSlide} hidesFuture={hidesFuture} />
+      )}
     </section>
   );
 }
@@ -104,9 +109,10 @@ interface ScrubberProps {
   lanes: Lanes;
   cluster: Diagram;
   isSlide: boolean;
+  hidesFuture: boolean;
 }
 
-function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
+function Scrubber({ lab, lanes, cluster, isSlide, hidesFuture }: ScrubberProps) {
   const { present, start, end } = lanes;
   const length = end - start;
   // A seek can take longer than a move of the pointer. The cursor follows at once, and only the latest wish is sent.
@@ -134,8 +140,8 @@ function Scrubber({ lab, lanes, cluster, isSlide }: ScrubberProps) {
     const { left, width } = track.getBoundingClientRect();
     // A click on a marker goes exactly to its event.
     const marker = event.target instanceof Element ? event.target.closest<HTMLElement>("[data-at]") : null;
-    // A slide's axis follows the viewed time, so it would shrink under a drag.
-    if (marker || isSlide) track.releasePointerCapture(event.pointerId);
+    // An axis that ends at the viewed time would shrink under a drag.
+    if (marker || hidesFuture) track.releasePointerCapture(event.pointerId);
     seek(marker ? Number(marker.dataset.at) : start + ((event.clientX - left) / width) * length);
   };
   const onKeyDown = (event: KeyboardEvent) => {
