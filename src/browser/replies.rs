@@ -110,6 +110,8 @@ pub struct Update {
     pub submissions: Vec<String>,
     pub quit: bool,
     pub next: bool,
+    /// The commands that were still queued when the lab quit.
+    pub not_run: Vec<String>,
 }
 
 /// Everything that graphical mode draws.

@@ -79,6 +79,7 @@ impl Running {
             submissions,
             quit,
             next: self.lab.lesson().is_some_and(LessonPresenter::next_requested),
+            not_run: if quit { self.lab.take_queue() } else { Vec::new() },
         })
     }
 

@@ -296,9 +296,11 @@ export class App {
     for (const warning of warnings) notify(warning);
     if (lesson) warnOfDamage();
     if (saved) checkPersistence();
-    const lab = new Lab(this.simulator, origin, lesson, saved ?? undefined, (next) =>
-      this.go(next ? { lesson: next } : {}),
-    );
+    const lab = new Lab(this.simulator, origin, lesson, saved ?? undefined, (notRun, next) => {
+      this.go(next ? { lesson: next } : {});
+      // Opening the next lesson clears the notices, so this one comes after it.
+      if (notRun.length) this.run(async () => notify(new Problem("not_run", notRun.join("\n"))));
+    });
     await lab.setMode(needsTerminal || chosenMode.get() === "terminal" ? "terminal" : "diagram");
     // A comparison that opened after the first paint would move the controls under the user's finger.
     if (lab.mode.value === "diagram") await lab.compare(origin.compared ?? []);

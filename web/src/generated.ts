@@ -934,7 +934,11 @@ downloads: Array<[string, string]>,
 /**
  * The names under which `save` has asked for the file to hand in.
  */
-submissions: Array<string>, quit: boolean, next: boolean, };
+submissions: Array<string>, quit: boolean, next: boolean,
+/**
+ * The commands that were still queued when the lab quit.
+ */
+notRun: Array<string>, };
 
 /**
  * What a lab or a drill gets of a drop.

@@ -124,6 +124,7 @@ impl Lab {
         self.zoomed = false;
         self.footer.message = None;
         self.after_rewrite();
+        self.discard_queue();
         self.views.restore_selection(departure.selection);
         self.clock = departure.clock;
         if let Some(lesson) = &self.lesson {

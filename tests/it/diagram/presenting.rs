@@ -42,6 +42,8 @@ fn either_key_of_a_remote_returns_from_the_console_to_the_same_slide() {
         json!({ "paste": "docker node ls" }),
         json!({ "run": "seq 200" }),
         json!({ "run": "kill w1" }),
+        json!({ "run": "wait 1m\nkill w1" }),
+        json!({ "run": "seek 1s\nsave a.rec\nkill w1" }),
     ];
     for question in questions {
         for key in ["forward", "back"] {

@@ -7,6 +7,7 @@ prompt = Command
 prompt_placeholder = Type a command, or help
 prompt_busy = A command is running. Ctrl-C interrupts it.
 prompt_help = Enter runs the command, Tab completes it, and Up recalls earlier commands. F6 moves to the toolbar.
+prompt_more_queued = and { $count } more
 prompt_run = Run
 prompt_interrupt = Interrupt (Ctrl-C)
 completions = Completions

@@ -132,6 +132,7 @@ uploaded_stack = Your files are now in the home folder on every host. To deploy 
 share_vagrant = Share at /vagrant
 share_vagrant_confirm = This replaces the files in /vagrant, including any that you have edited in the lab. Replace them?
 upload_in_past = Files cannot be added while you view the past. Run `fork` or return to the present, then try again.
+not_run = The lab was closed, so these commands were not run.
 other_tab = This lab was changed in another tab. Your work here is saved as a separate copy.
 submission = The file to hand in
 download_version = Also download the open version

@@ -7,6 +7,7 @@ prompt = Команда
 prompt_placeholder = Введите команду или help
 prompt_busy = Команда выполняется. Ctrl-C прервёт её.
 prompt_help = Enter выполняет команду, Tab дополняет её, стрелка вверх показывает прежние команды. F6 переводит фокус на панель инструментов.
+prompt_more_queued = и ещё { $count }
 prompt_run = Выполнить
 prompt_interrupt = Прервать (Ctrl-C)
 completions = Варианты дополнения

@@ -8,6 +8,9 @@ import { isTouchScreen } from "../settings";
 import { Button } from "../ui/Button";
 import type { Lab } from "./lab";
 
+/** A long pasted script must leave room for its output. */
+const QUEUE_ROWS = 4;
+
 /** The line editor's name for a key, unless the browser should handle it. */
 function keyName(event: KeyboardEvent, field: HTMLTextAreaElement, view: PromptView) {
   if (event.isComposing || event.altKey || event.metaKey) return undefined;
@@ -80,11 +83,7 @@ export function Prompt({ lab, children }: { lab: Lab; children: ComponentChildre
   return (
     <div class="prompt">
       {view.menu && <Completions menu={view.menu} onChoose={(index) => lab.send({ complete: index })} />}
-      {view.queued.map((line, index) => (
-        <div key={index} class="prompt-queued">
-          {line}
-        </div>
-      ))}
+      <Queue commands={view.queued} />
       <div class="prompt-status" role="status">
         {view.status}
       </div>
@@ -136,6 +135,19 @@ export function Prompt({ lab, children }: { lab: Lab; children: ComponentChildre
       </p>
     </div>
   );
+}
+
+function Queue({ commands }: { commands: string[] }) {
+  const rows = commands.slice(0, QUEUE_ROWS);
+  if (commands.length > QUEUE_ROWS) {
+    rows.pop();
+    rows.push(t("prompt_more_queued", { count: commands.length - rows.length }));
+  }
+  return rows.map((row, index) => (
+    <div key={index} class="prompt-queued">
+      {row}
+    </div>
+  ));
 }
 
 function Completions({ menu, onChoose }: { menu: NonNullable<PromptView["menu"]>; onChoose(index: number): void }) {

@@ -105,7 +105,7 @@ export class Lab {
     readonly lesson: OpenedLesson | null,
     /** The id of the saved lab, once there is one. */
     public id: string | undefined,
-    private readonly onQuit: (nextLesson?: string | null) => void,
+    private readonly onQuit: (notRun: string[], nextLesson?: string | null) => void,
   ) {}
 
   /** For event handlers: sends input, and reports a failure to the user. */
@@ -143,7 +143,7 @@ export class Lab {
     if (update.quit) {
       await stored;
       this.active = false;
-      return this.onQuit(update.next ? this.lesson?.next : null);
+      return this.onQuit(update.notRun, update.next ? this.lesson?.next : null);
     }
     batch(() => this.show(update));
     if (edits && !this.pendingEdits && this.prompt.value) this.draft.value = [...this.prompt.value.draft];
