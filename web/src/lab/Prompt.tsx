@@ -104,7 +104,7 @@ export function Prompt({ lab, children }: { lab: Lab; children: ComponentChildre
             aria-label={t("prompt")}
             aria-describedby="prompt-help"
             aria-activedescendant={view.menu?.chosen == null ? undefined : `completion-${view.menu.chosen}`}
-            placeholder={view.suggestion ? undefined : t(view.busy ? "prompt_busy" : "prompt_placeholder")}
+            placeholder={t(view.busy ? "prompt_busy" : "prompt_placeholder")}
             autocomplete="off"
             autocapitalize="off"
             // In lowercase, this sets a boolean property, for which "off" is true.
