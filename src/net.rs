@@ -35,7 +35,7 @@ pub use connection::{Boot, Ends};
 use fault::Faults;
 pub(crate) use path::{ARP_TIMEOUT, Path};
 pub(crate) use quality::{Quality, SEND_TIMEOUT};
-pub(crate) use tcp::{Loss, MAX_RTO, MIN_RTO, RETRANSMISSION_LIMIT, Transmission, next_retransmission};
+pub(crate) use tcp::{Loss, MAX_RTO, MIN_RTO, RETRANSMISSION_LIMIT, Transmission, first_timeout};
 pub use wire::{DEFAULT_MTU, LinkSpec};
 use wire::{LinkState, LinkStates, Links};
 
@@ -108,6 +108,7 @@ pub struct Net {
     vanished: BTreeMap<HostId, Time>,
     /// Set while stored work of an earlier model is replayed.
     earlier_model: Option<compat::EarlierModel>,
+    ignores_round_trips: bool,
 }
 
 impl Net {
@@ -123,6 +124,7 @@ impl Net {
             connections: Arc::default(),
             vanished: BTreeMap::new(),
             earlier_model: None,
+            ignores_round_trips: false,
         };
         for _ in 0..hosts {
             net.add_host();
@@ -303,6 +305,20 @@ impl Net {
     /// The closed ports, in order.
     pub fn blocked(&self) -> impl Iterator<Item = (HostId, u16)> {
         self.faults.blocked()
+    }
+
+    /// The closed inbound ports that [`Self::unblock`] applies to, in order.
+    pub(crate) fn blocked_by_faults(&self) -> impl Iterator<Item = (HostId, u16)> {
+        self.faults.blocked_by_faults()
+    }
+
+    /// Closes or opens an inbound port in a host's own firewall, independently of [`Self::block_port`].
+    pub(crate) fn set_firewall(&mut self, host: HostId, port: u16, is_closed: bool) {
+        self.faults.set_firewall(host, port, is_closed);
+    }
+
+    pub(crate) fn firewall_closes(&self, host: HostId, port: u16) -> bool {
+        self.faults.firewall_closes(host, port)
     }
 
     /// The blocked outbound ports, in order.

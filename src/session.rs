@@ -159,8 +159,10 @@ pub struct Session {
     imports: imports::Imports,
     /// Whether a recording or a lesson has supplied an input, and may thus have defined scripts, functions or aliases.
     has_foreign_inputs: bool,
-    /// Whether [`Marker::EarlierLinks`] is in force.
+    /// Whether [`Marker::EarlierLinks`] or [`Marker::EarlierFaults`] is in force.
     replays_earlier_links: bool,
+    /// Whether the second of them is.
+    replays_earlier_faults: bool,
     /// Whether this is a copy of the past, which is discarded after one line.
     is_aside: bool,
 }
@@ -234,6 +236,7 @@ impl Session {
             imports: imports::Imports::default(),
             has_foreign_inputs: false,
             replays_earlier_links: false,
+            replays_earlier_faults: false,
             is_aside: false,
         }
     }

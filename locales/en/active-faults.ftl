@@ -13,6 +13,7 @@ active_port = { $name } blocks port { $port }{ $inbound ->
    *[false] { " " }outbound
 }
 active_disk_full = The disk of { $name } is full
+active_disk_exhausted = The disk of { $name } is full, and so is its Raft log
 active_disk_slow = The disk of { $name } takes { $latency } for a write
 active_clock = The clock of { $name } is wrong ({ $error })
 active_off = { $name } is powered off

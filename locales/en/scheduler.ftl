@@ -51,6 +51,7 @@ score_allocated = reserved %
 score_balance = balance
 score_tie_random = Tie of { $count } nodes, broken at random
 score_tie_by_name = Tie of { $count } nodes, broken by name
+score_tie_by_tasks = Tie of scores, broken by fewest tasks
 score_round_robin = Chosen in turn, with other replicas
 score_drawn = Nodes are drawn at random
 score_by_preference = A placement preference came first

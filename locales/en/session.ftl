@@ -97,6 +97,7 @@ machine_upgrade = the Docker version is fixed; see `docker version`
 machine_unsupported = docker-machine { $command } is not supported; use ls, ip, url, status, active, env, ssh, stop, start, restart or kill
 fault_error_port_open = port { $port } is not blocked on { $name }; blocked ports: { $ports }
 fault_error_no_rules = no ports are blocked on { $name }
+fault_error_firewall = `unblock` does not change the rules of `ufw`; run `sudo ufw allow PORT` on { $name }
 
 ## Autosave
 
@@ -104,4 +105,5 @@ session_not_saved = Work is not saved automatically: { $reason }. Use `save FILE
 session_no_data_folder = cannot create the folder { $folder }: { $error }
 session_no_home_folder = the home folder is unknown
 journal_usage = only `journalctl -u docker` is modelled, with -n, -r, -o cat and --since; it cannot follow the log
-journal_partial = `journalctl` shows only the daemon's starts and stops, elections, registrations, and certificate and task errors; host names stand in for IDs
+journal_partial = `journalctl` shows only the daemon's starts and stops, elections, registrations, and session, certificate and task errors; host names stand in for IDs
+assume_full_disk = a full disk is assumed to spare health checks and a restart of the daemon; on a real host, both can fail

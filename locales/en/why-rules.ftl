@@ -366,6 +366,7 @@ cause_cut_off = { $node } is cut off from the { $leader ->
 cause_disk_full = The disk of { $node } is full, so it rejects new tasks.
 cause_disk_full_manager = The disk of { $node } is full, so it can neither write its Raft log nor start tasks.
 cause_slow_disk = The disk of manager { $node } needs { $latency } for each write, which delays Raft and can cause elections.
+cause_slow_creation = The disk of { $node } needs { $latency } for each write, which delays new containers.
 cause_not_reconnected = { $node } is not Ready because the managers have missed its heartbeats, and it has not reconnected yet.
 cause_drained = { $node } is drained, so Swarm runs no service tasks on it.
 cause_node_paused = The availability of { $node } is Pause, so it gets no new tasks.

@@ -54,6 +54,7 @@ why_decision = Scheduling decision for { $task } at { $time }:
 why_node_selected = { $result }, selected
 why_ties_random = swarmlab breaks ties at random; in Docker the order is unspecified.
 why_ties_by_name = swarmlab breaks ties by node name; in Docker the order is unspecified.
+why_ties_by_tasks = Among equal scores, the node with the fewest tasks ranks first.
 why_filter_legend = The REJECTED BY column shows the first scheduler filter that excluded the node. Filters run in this order: ready, resource, plugin, constraint, platform, host port, max replicas.
 why_rank_legend = The scheduler prefers the node with the fewest replicas of { $service }, then the node with the fewest tasks overall. Nodes on which { $service } failed 5 times in 5 minutes come last.
 why_policy_legend = Scheduling policy { $policy }.

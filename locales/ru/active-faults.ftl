@@ -11,6 +11,7 @@ active_port = { $name } блокирует порт { $port }{ $inbound ->
    *[false] { " " }на выход
 }
 active_disk_full = Диск { $name } заполнен
+active_disk_exhausted = Диск { $name } заполнен, как и его журнал Raft
 active_disk_slow = Запись на диск { $name } занимает { $latency }
 active_clock = Часы { $name } неточны ({ $error })
 active_off = { $name } выключен

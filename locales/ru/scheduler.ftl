@@ -51,6 +51,7 @@ score_allocated = % резерва
 score_balance = баланс
 score_tie_random = Равных узлов: { $count }, выбор случаен
 score_tie_by_name = Равных узлов: { $count }, выбор по имени
+score_tie_by_tasks = Оценки равны, выбран узел с меньшим числом задач
 score_round_robin = Выбран по кругу с другими репликами
 score_drawn = Узлы выбираются случайно
 score_by_preference = Сначала учтён --placement-pref

@@ -99,6 +99,7 @@ machine_upgrade = версию Docker изменить нельзя; см. `dock
 machine_unsupported = docker-machine { $command } не поддерживается; доступны ls, ip, url, status, active, env, ssh, stop, start, restart и kill
 fault_error_port_open = порт { $port } на { $name } не закрыт; закрыты: { $ports }
 fault_error_no_rules = на { $name } нет закрытых портов
+fault_error_firewall = `unblock` не меняет правила `ufw`; выполните `sudo ufw allow PORT` на { $name }
 
 ## Autosave
 
@@ -106,4 +107,5 @@ session_not_saved = Работа не сохраняется автоматич�
 session_no_data_folder = не удаётся создать папку { $folder }: { $error }
 session_no_home_folder = домашняя папка неизвестна
 journal_usage = моделируется только `journalctl -u docker` с параметрами -n, -r, -o cat и --since; следить за журналом нельзя
-journal_partial = `journalctl` показывает только запуски и остановки демона, выборы, регистрацию узлов и ошибки сертификатов и задач; вместо идентификаторов указаны имена хостов
+journal_partial = `journalctl` показывает только запуски и остановки демона, выборы, регистрацию узлов и ошибки сессий, сертификатов и задач; вместо идентификаторов указаны имена хостов
+assume_full_disk = предполагается, что заполненный диск не мешает проверкам здоровья и перезапуску демона; на настоящем хосте они могут завершиться ошибкой

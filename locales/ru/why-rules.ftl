@@ -366,6 +366,7 @@ cause_cut_off = { $node } отрезан от { $leader ->
 cause_disk_full = Диск { $node } заполнен, поэтому узел отклоняет новые задачи.
 cause_disk_full_manager = Диск { $node } заполнен, поэтому узел не может ни писать журнал Raft, ни запускать задачи.
 cause_slow_disk = Диску менеджера { $node } нужно { $latency } на каждую запись, что тормозит Raft и может вызывать выборы.
+cause_slow_creation = Диску { $node } нужно { $latency } на каждую запись, что задерживает создание контейнеров.
 cause_not_reconnected = Узел { $node } не в состоянии Ready: менеджеры не получали от него heartbeat, и он ещё не переподключился.
 cause_drained = Узел { $node } в режиме Drain, поэтому Swarm не запускает на нём задачи сервисов.
 cause_node_paused = Узел { $node } в режиме Pause, поэтому не получает новых задач.

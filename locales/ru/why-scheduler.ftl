@@ -47,6 +47,7 @@ why_decision = Решение планировщика для { $task } в { $ti
 why_node_selected = { $result }, выбран
 why_ties_random = При равенстве узел выбирается случайно (в настоящем Swarm — произвольно).
 why_ties_by_name = При равенстве узел выбирается по имени (в настоящем Swarm — произвольно).
+why_ties_by_tasks = При равных оценках выше стоит узел с наименьшим числом задач.
 why_filter_legend = ОТКЛОНИЛ — первый фильтр, который узел не прошёл. Порядок проверки: ready, resource, plugin, constraint, platform, host port, max replicas.
 why_rank_legend = Выше стоит узел, где меньше реплик { $service }, а при равенстве — меньше задач всего. Узел с 5 сбоями { $service } за 5 минут ставится последним.
 why_policy_legend = Узлы упорядочены по стратегии { $policy }.

@@ -90,6 +90,7 @@ fn released_verb(command: LabCommand) -> Verb {
         LabCommand::Verb(verb) | LabCommand::Request(verb, _) | LabCommand::Image(verb, _) => verb,
         LabCommand::Each(mut verbs) => verbs.swap_remove(0).0,
         LabCommand::Ssh(host) => Verb::On { host },
+        LabCommand::DiskExhausted(host) => Verb::Disk { host, state: verb::DiskState::Full },
         LabCommand::HealAll => Verb::Heal { hosts: vec!["all".into()] },
         LabCommand::Links(..) | LabCommand::ClockOk(_) => Verb::Look { what: None },
         LabCommand::Heartbeats(_) | LabCommand::Export { .. } | LabCommand::Background(_) => Verb::Look { what: None },

@@ -1,6 +1,7 @@
-//! Links as models before 1.10 had them, for stored work and for callers of [`Net::stream`].
+//! Links as earlier models had them, for stored work and for callers of [`Net::stream`].
 //!
-//! They drew every retransmission of a segment when it was sent, and held up all later ones between the same hosts.
+//! Those before 1.10 drew every retransmission of a segment when it was sent, and held up all later ones between the
+//! same hosts.
 
 use super::wire::occurs;
 use super::{HostId, LOOPBACK, LinkSpec, MAX_RTO, MIN_RTO, Net, Quality, Transit};
@@ -27,6 +28,16 @@ impl EarlierModel {
 impl Net {
     pub(crate) fn use_earlier_model(&mut self, total_loss_disconnects: bool) {
         self.earlier_model = Some(EarlierModel { total_loss_disconnects });
+    }
+
+    /// Before model 1.11, only Raft's retransmissions allowed for the round trip.
+    pub(crate) fn ignore_round_trips(&mut self, ignores: bool) {
+        self.ignores_round_trips = ignores;
+    }
+
+    /// Before model 1.11, a firewall's rules were faults like any other.
+    pub(crate) fn merge_port_rules(&mut self, merges: bool) {
+        self.faults.has_one_list = merges;
     }
 
     pub(crate) fn use_current_model(&mut self) {

@@ -12,6 +12,10 @@ use super::HostId;
 pub(super) struct Faults {
     cuts: Option<Arc<Cuts>>,
     blocked: Arc<BTreeSet<(HostId, u16)>>,
+    /// The inbound ports that the hosts' own firewalls close. They are configuration, which no repair changes.
+    firewall: Arc<BTreeSet<(HostId, u16)>>,
+    /// Whether those two are one list, as in models before 1.11.
+    pub(super) has_one_list: bool,
     /// Blocked outbound ports.
     blocked_out: Arc<BTreeSet<(HostId, u16)>>,
 }
@@ -66,12 +70,16 @@ fn set(row: &mut [u64], host: HostId) {
 impl Faults {
     #[inline]
     pub(super) fn pass(&self, a: HostId, b: HostId, port: u16) -> bool {
-        (self.cuts.is_none() && self.blocked.is_empty() && self.blocked_out.is_empty()) || !self.stops(a, b, port)
+        let has_no_rules = self.blocked.is_empty() && self.firewall.is_empty() && self.blocked_out.is_empty();
+        (self.cuts.is_none() && has_no_rules) || !self.stops(a, b, port)
     }
 
     #[inline(never)]
     fn stops(&self, a: HostId, b: HostId, port: u16) -> bool {
-        self.is_cut(a, b) || self.blocked.contains(&(b, port)) || self.blocked_out.contains(&(a, port))
+        self.is_cut(a, b)
+            || self.blocked.contains(&(b, port))
+            || self.firewall.contains(&(b, port))
+            || self.blocked_out.contains(&(a, port))
     }
 
     fn cuts_mut(&mut self, hosts: usize) -> &mut Cuts {
@@ -145,11 +153,31 @@ impl Faults {
     pub(super) fn unblock(&mut self, host: HostId, port: u16) {
         Arc::make_mut(&mut self.blocked).remove(&(host, port));
         Arc::make_mut(&mut self.blocked_out).remove(&(host, port));
+        if self.has_one_list {
+            Arc::make_mut(&mut self.firewall).remove(&(host, port));
+        }
     }
 
     pub(super) fn unblock_all(&mut self, host: HostId) {
         Arc::make_mut(&mut self.blocked).retain(|(other, _)| *other != host);
         Arc::make_mut(&mut self.blocked_out).retain(|(other, _)| *other != host);
+        if self.has_one_list {
+            Arc::make_mut(&mut self.firewall).retain(|(other, _)| *other != host);
+        }
+    }
+
+    pub(super) fn set_firewall(&mut self, host: HostId, port: u16, is_closed: bool) {
+        if is_closed {
+            Arc::make_mut(&mut self.firewall).insert((host, port));
+        } else if self.has_one_list {
+            self.unblock(host, port);
+        } else {
+            Arc::make_mut(&mut self.firewall).remove(&(host, port));
+        }
+    }
+
+    pub(super) fn firewall_closes(&self, host: HostId, port: u16) -> bool {
+        self.firewall.contains(&(host, port)) || (self.has_one_list && self.blocked.contains(&(host, port)))
     }
 
     pub(super) fn sides(&self, hosts: usize) -> Vec<usize> {
@@ -190,7 +218,11 @@ impl Faults {
     }
 
     pub(super) fn blocked(&self) -> impl Iterator<Item = (HostId, u16)> {
-        self.blocked.iter().copied()
+        self.blocked.union(&self.firewall).copied()
+    }
+
+    pub(super) fn blocked_by_faults(&self) -> impl Iterator<Item = (HostId, u16)> {
+        self.blocked().filter(|rule| self.has_one_list || self.blocked.contains(rule))
     }
 
     pub(super) fn blocked_out(&self) -> impl Iterator<Item = (HostId, u16)> {
@@ -198,6 +230,7 @@ impl Faults {
     }
 
     pub(super) fn weight(&self) -> usize {
-        self.cuts.as_ref().map_or(0, |cuts| cuts.bits.len() * 8) + (self.blocked.len() + self.blocked_out.len()) * 8
+        let rules = self.blocked.len() + self.firewall.len() + self.blocked_out.len();
+        self.cuts.as_ref().map_or(0, |cuts| cuts.bits.len() * 8) + rules * 8
     }
 }

@@ -6,7 +6,7 @@ use super::{HostId, LinkSpec, Net};
 use crate::engine::Duration;
 
 /// The longest round trip at which Raft's messages need no queue, because a manager sends too few to fill it.
-const NEGLIGIBLE_ROUND_TRIP: Duration = Duration::from_millis(10);
+pub(super) const NEGLIGIBLE_ROUND_TRIP: Duration = Duration::from_millis(10);
 /// From this round trip on, gossip's probes time out, and a pending write's two Raft messages a second fill the queue.
 const UNSTABLE_ROUND_TRIP: Duration = Duration::from_millis(500);
 /// How long a Raft message or a health check may take: `SendTimeout` of SwarmKit's transport.
@@ -30,7 +30,7 @@ pub(crate) enum Quality {
     Unstable,
     /// Raft's messages arrive, but most replies come after the sender's timeout.
     TooSlow,
-    /// Raft's messages seldom arrive in time.
+    /// Most round trips fail.
     TooLossy,
     /// Even gossip, which repeats its messages many times, takes the peer for dead.
     NearlyDead,
@@ -38,17 +38,17 @@ pub(crate) enum Quality {
     Dead,
 }
 
-impl Quality {
-    /// Whether two managers can count on each other for a quorum.
-    pub(crate) fn carries_raft(self) -> bool {
-        self <= Self::Unstable
-    }
-}
-
 impl LinkSpec {
     /// The mean time of a packet and its reply.
     pub(crate) fn round_trip(&self) -> Duration {
         self.latency * 2 + self.jitter.max(Duration::ZERO)
+    }
+
+    /// How long the first gRPC call on a connection takes, if that was dialled `head_start` earlier. TCP, TLS and the
+    /// server's HTTP/2 preface take one round trip each, and the call a fourth.
+    pub(crate) fn first_call_time(&self, head_start: Duration) -> Duration {
+        let handshakes = self.round_trip() * 3;
+        (handshakes - head_start).max(Duration::ZERO) + self.round_trip()
     }
 
     pub(crate) fn quality(&self) -> Quality {

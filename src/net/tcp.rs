@@ -4,21 +4,22 @@
 //!
 //! Source: raft-and-security.md §1.10.
 
+use super::quality::NEGLIGIBLE_ROUND_TRIP;
 use super::wire::occurs;
 use super::{HostId, LinkSpec, Net, Transit};
 use crate::engine::{Duration, Key, Time};
 use std::hash::Hash;
 
-/// Linux's `TCP_RTO_MIN`. The first timeout is this plus the smoothed round-trip time.
+/// Linux's `TCP_RTO_MIN`.
 pub(crate) const MIN_RTO: Duration = Duration::from_millis(200);
 /// Linux's `TCP_RTO_MAX`.
 pub(crate) const MAX_RTO: Duration = Duration::from_secs(120);
 /// When Linux gives up retransmitting, with the default `tcp_retries2`.
 pub(crate) const RETRANSMISSION_LIMIT: Duration = Duration::from_secs(924);
 
-/// When a segment that was first sent at `since`, and has been lost again `now`, is sent next. The timeout doubles.
-pub(crate) fn next_retransmission(since: Time, now: Time) -> Time {
-    now + (now - since + MIN_RTO).min(MAX_RTO)
+/// The time until a lost segment is first sent again.
+pub(crate) fn first_timeout(round_trip: Duration) -> Duration {
+    (MIN_RTO + round_trip).min(MAX_RTO)
 }
 
 /// The outcome of sending a segment once.
@@ -52,6 +53,19 @@ impl Loss {
 }
 
 impl Net {
+    /// The [`first_timeout`] of a connection whose timers are not modelled to the kernel's tick, as Raft's are.
+    pub(crate) fn retransmission_timeout(&self, round_trip: Duration) -> Duration {
+        if round_trip <= NEGLIGIBLE_ROUND_TRIP || self.ignores_round_trips {
+            return MIN_RTO;
+        }
+        first_timeout(round_trip)
+    }
+
+    /// When a segment that was first sent at `since`, and has been lost again `now`, is sent next. The timeout doubles.
+    pub(crate) fn next_retransmission(&self, since: Time, now: Time, round_trip: Duration) -> Time {
+        now + (now - since + self.retransmission_timeout(round_trip)).min(MAX_RTO)
+    }
+
     /// The loss of a connection from `a` to `b`, if their link loses some packets but not all.
     #[inline]
     pub(crate) fn loss(&self, a: HostId, b: HostId, connection: impl Hash) -> Option<Loss> {
@@ -80,7 +94,7 @@ impl Net {
             if loss.draw(sent) != Transmission::Lost {
                 return Transit::Arrives(arrival + (sent - now));
             }
-            sent = next_retransmission(now, sent);
+            sent = self.next_retransmission(now, sent, self.link(a, b).round_trip());
         }
         Transit::Vanishes
     }

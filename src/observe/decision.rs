@@ -441,6 +441,13 @@ fn ranking_table(
     if let Some(placement) = placement.filter(|_| branches) {
         spread::append_branch_table(world, task, &verdicts, placement, &mut out);
     }
+    if scored
+        && nominated.is_none()
+        && let Some(winner) = verdicts.iter().find(|verdict| is_chosen(verdict.node))
+        && scheduler.won_by_fewer_tasks(earlier, state, task, &verdicts, winner, world.now())
+    {
+        out.detail(t!(why_ties_by_tasks));
+    }
     let best = verdicts.iter().filter(|verdict| verdict.verdict == Verdict::Rank(1));
     let tie = best.clone().count() > 1 && best.clone().any(|verdict| is_chosen(verdict.node));
     if tie && !branches && nominated.is_none() && world.env.policy != Policy::Random {

@@ -139,13 +139,15 @@ fn of_host(world: &World, host: &Host) -> Vec<(FaultKind, Text, String)> {
     if net.interface(host.id).unplugged {
         faults.push((FaultKind::Interface, t!(active_unplugged, name), format!("heal {name}")));
     }
-    let rules = net.blocked().chain(net.blocked_out()).filter(|(id, _)| *id == host.id);
+    let rules = net.blocked_by_faults().chain(net.blocked_out()).filter(|(id, _)| *id == host.id);
     for rule @ (_, port) in BTreeSet::from_iter(rules) {
-        let inbound = net.blocked().any(|other| other == rule);
+        let inbound = net.blocked_by_faults().any(|other| other == rule);
         faults.push((FaultKind::Port, t!(active_port, name, port, inbound), format!("unblock {name} {port}")));
     }
     if host.disk.full {
-        faults.push((FaultKind::Disk, t!(active_disk_full, name), format!("disk {name} ok")));
+        let stops_raft = host.manages() && host.is_log_full(&world.env.rules);
+        let description = if stops_raft { t!(active_disk_exhausted, name) } else { t!(active_disk_full, name) };
+        faults.push((FaultKind::Disk, description, format!("disk {name} ok")));
     }
     if host.disk.latency > world.env.settings.disk_latency.max(Duration::from_micros(1)) {
         let description = t!(active_disk_slow, name, latency = host.disk.latency);

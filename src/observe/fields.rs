@@ -206,7 +206,11 @@ const RAFT: Object = Object {
     fields: &[
         field("leader", Kind::Text, "the leader of the highest term; empty if there is none"),
         field("term", Kind::Int, "the highest term"),
-        field("quorum", Kind::Bool, "whether a majority of the members is up and mutually reachable"),
+        field(
+            "quorum",
+            Kind::Bool,
+            "whether a majority of the members is up and mutually reachable; a slow or lossy link counts until its connections stall for longer than a write waits",
+        ),
         field("commit", Kind::Int, "the highest index known to be committed"),
         field("members", Kind::Named(&MEMBER), "Raft members"),
     ],

@@ -24,6 +24,7 @@ impl Session {
     ///
     /// The events are part of the fingerprint. They get no record yet, because a line may run much later, or never.
     pub(super) fn begin_lines(&mut self, host: HostId, text: &str) -> Vec<(usize, EventId)> {
+        self.select_faults(text);
         let is_traced = self.world.env.trace.is_on();
         self.keep_trace(false);
         let mut lines = Vec::new();

@@ -214,7 +214,9 @@ pub(crate) enum Marker {
     SettingsRequired,
     /// From this line on, links behave as they did before model 1.10, so that what was done over them succeeds again.
     EarlierLinks,
-    /// The first new line after those, from which links behave as they do today.
+    /// Likewise, from this line on, disks, links, firewalls and scores behave as they did before model 1.11.
+    EarlierFaults,
+    /// The first new line after those, from which everything behaves as it does today.
     CurrentLinks,
 }
 
@@ -228,6 +230,7 @@ impl Marker {
             Self::PlainNote => "plain note",
             Self::SettingsRequired => "settings required",
             Self::EarlierLinks => "links of model 1.9",
+            Self::EarlierFaults => "faults of model 1.10",
             Self::CurrentLinks => "links of model 1.10",
         }
     }

@@ -2,11 +2,11 @@
 //!
 //! Each fault that they inject is traced with the `text` that was typed, so that reports and `why` quote that once.
 
-use super::shell::verb::{LabCommand, LinkChange, parse_command};
+use super::shell::verb::{LabCommand, LinkChange, LinkState, Verb, parse_command};
 use super::{Session, TerminalId};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
-use crate::net::HostId;
+use crate::net::{HostId, LinkSpec, Net};
 use crate::observe::faults::{self, LinkSet, MAX_LINKS};
 use crate::swarm::world::Fault;
 
@@ -31,11 +31,21 @@ impl Session {
         if pairs.len() > MAX_LINKS {
             return Err(t!(verb_too_many_links, count = pairs.len(), limit = MAX_LINKS));
         }
-        for (a, b) in pairs {
-            let verb = verb.with_ends(self.world.env.name(a), self.world.env.name(b));
-            self.verb(id, &verb, text)?;
-        }
+        self.set_links(id, &pairs, verb, text);
         Ok(None)
+    }
+
+    /// Applies a `link` command to these links, whatever ends it names.
+    pub(super) fn set_links(&mut self, id: TerminalId, pairs: &[(HostId, HostId)], verb: &Verb, text: &str) {
+        let faults = pairs.iter().filter_map(|&(a, b)| link_fault(verb, a, b, &self.world.env.net));
+        self.inject_links(id, faults.collect(), text);
+    }
+
+    fn inject_links(&mut self, id: TerminalId, faults: Vec<Fault>, text: &str) {
+        if !self.omits_faults_of(id) {
+            self.world.inject_links(faults, self.terminals[id.0].host, text);
+            self.note_write(id);
+        }
     }
 
     /// Brings links up, and gives them the cluster's own settings.
@@ -57,9 +67,7 @@ impl Session {
         if repairs.is_empty() {
             return Ok(Some(t!(verb_links_are_ok).line()));
         }
-        for fault in repairs {
-            self.inject(id, fault, text)?;
-        }
+        self.inject_links(id, repairs, text);
         Ok(None)
     }
 
@@ -133,10 +141,41 @@ impl Session {
                 LabCommand::Verb(verb) => self.verb(id, &verb, text),
                 LabCommand::Links(groups, change) => self.change_links(id, &groups, &change, text),
                 LabCommand::ClockOk(host) => self.restore_clock(id, &host, text),
-                _ => unreachable!("`{repair}` is not a repair"),
+                LabCommand::Each(_)
+                | LabCommand::DiskExhausted(_)
+                | LabCommand::HealAll
+                | LabCommand::Request(..)
+                | LabCommand::Background(_)
+                | LabCommand::Image(..)
+                | LabCommand::Ssh(_)
+                | LabCommand::Scheduling(_)
+                | LabCommand::Autoscale(_)
+                | LabCommand::Heartbeats(_)
+                | LabCommand::Export { .. } => unreachable!("`{repair}` is not a repair"),
             }?;
         }
         let commands = repairs.iter().map(|repair| Text::from(format!("  {repair}")));
         Ok(Some(Text::lines(std::iter::once(t!(verb_ran_repairs)).chain(commands))))
     }
+}
+
+/// What a `link` command does to one link. `None` for any other command.
+fn link_fault(verb: &Verb, a: HostId, b: HostId, net: &Net) -> Option<Fault> {
+    Some(match verb {
+        Verb::Link { latency, jitter, loss, duplicate, mtu, .. } => {
+            let old = net.link(a, b);
+            let spec = LinkSpec {
+                latency: latency.unwrap_or(old.latency),
+                jitter: jitter.unwrap_or(old.jitter),
+                loss_per_million: loss.map_or(old.loss_per_million, |share| share.0),
+                duplicate_per_million: duplicate.map_or(old.duplicate_per_million, |share| share.0),
+                mtu: mtu.unwrap_or(old.mtu),
+            };
+            Fault::Link { a, b, spec }
+        }
+        Verb::LinkState { state: LinkState::Up, .. } => Fault::LinkDown { a, b, down: false },
+        Verb::LinkState { state: LinkState::Down, .. } => Fault::LinkDown { a, b, down: true },
+        Verb::LinkState { state: LinkState::Flaps(every), .. } => Fault::LinkFlaps { a, b, every: *every },
+        _ => return None,
+    })
 }

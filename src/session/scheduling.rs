@@ -108,7 +108,12 @@ fn check_spelling(name: &str) -> Result<(), String> {
 }
 
 pub(super) fn custom(name: &str, source: &str) -> Result<Strategy, ConditionError> {
-    Ok(Strategy::Custom { name: name.into(), scorer: Arc::new(Score::parse(source)?), usage: Arc::default() })
+    Ok(Strategy::Custom {
+        name: name.into(),
+        scorer: Arc::new(Score::parse(source)?),
+        usage: Arc::default(),
+        spreads_ties: true,
+    })
 }
 
 pub(super) fn custom_order(name: &str, source: &str) -> Result<QueueOrder, ConditionError> {

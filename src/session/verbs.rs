@@ -3,7 +3,7 @@
 use super::host::{Context, ssh};
 use super::interpreter::{POLL, POLL_EVERY};
 use super::saves::Save;
-use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, LinkState, RegistryState, help_text};
+use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, RegistryState, help_text};
 use super::shell::verb::{LabCommand, RequestOptions, Verb, parse_command, parse_with_one_name};
 use super::terminal::Process;
 use super::timeline::NOW;
@@ -11,7 +11,7 @@ use super::{Directive, Mark, Session, TerminalId};
 use crate::docker::{Input as ClientInput, TERMINAL};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
-use crate::net::{HostId, LinkSpec};
+use crate::net::HostId;
 use crate::observe::{Root, View, WorldView, look, reach};
 use crate::predicate::{Condition, Verdict, Watcher};
 use crate::swarm::daemon::registry::RegistryChange;
@@ -41,6 +41,9 @@ impl Session {
             Ok(LabCommand::Each(verbs)) => self.run_each(id, &verbs).map(|()| None),
             Ok(LabCommand::Links(groups, change)) => self.change_links(id, &groups, &change, text),
             Ok(LabCommand::ClockOk(host)) => self.restore_clock(id, &host, text),
+            Ok(LabCommand::DiskExhausted(host)) => {
+                self.host(&host).and_then(|host| self.inject(id, PrivateFault::DiskExhausted(host), text))
+            }
             Ok(LabCommand::HealAll) => self.heal_all(id, text),
             Ok(LabCommand::Autoscale(command)) => self.run_autoscale(id, command).map(|text| Some(text.line())),
             Ok(LabCommand::Verb(verb)) => self.verb(id, &verb, text),
@@ -164,14 +167,19 @@ impl Session {
         self.world.inject(PrivateFault::Outage, "outage").expect("an outage applies to any state");
     }
 
-    /// Injects a fault that was typed at a terminal. The reruns of `why` can leave it out.
+    /// Whether this is a rerun of `why` that leaves out the faults of a terminal.
+    pub(super) fn omits_faults_of(&self, id: TerminalId) -> bool {
+        self.pinned.fault_terminal.is_some_and(|only| only != id)
+    }
+
+    /// Injects a fault that was typed at a terminal.
     pub(super) fn inject(
         &mut self,
         id: TerminalId,
         fault: impl Into<AnyFault>,
         text: &str,
     ) -> Result<Option<Text>, Text> {
-        if self.pinned.fault_terminal.is_some_and(|only| only != id) {
+        if self.omits_faults_of(id) {
             return Ok(None);
         }
         let fault = fault.into();
@@ -287,25 +295,10 @@ impl Session {
             Verb::Unblock { host: Some(host), port: Some(port) } => {
                 Fault::UnblockPort { host: self.host(host)?, port: *port }
             }
-            Verb::Link { a, b, latency, jitter, loss, duplicate, mtu } => {
-                let (a, b) = (self.host(a)?, self.host(b)?);
-                let old = self.world.env.net.link(a, b);
-                let spec = LinkSpec {
-                    latency: latency.unwrap_or(old.latency),
-                    jitter: jitter.unwrap_or(old.jitter),
-                    loss_per_million: loss.map_or(old.loss_per_million, |share| share.0),
-                    duplicate_per_million: duplicate.map_or(old.duplicate_per_million, |share| share.0),
-                    mtu: mtu.unwrap_or(old.mtu),
-                };
-                Fault::Link { a, b, spec }
-            }
-            Verb::LinkState { a, b, state } => {
-                let (a, b) = (self.host(a)?, self.host(b)?);
-                match state {
-                    LinkState::Up => Fault::LinkDown { a, b, down: false },
-                    LinkState::Down => Fault::LinkDown { a, b, down: true },
-                    LinkState::Flaps(every) => Fault::LinkFlaps { a, b, every: *every },
-                }
+            Verb::Link { a, b, .. } | Verb::LinkState { a, b, .. } => {
+                let ends = (self.host(a)?, self.host(b)?);
+                self.set_links(id, &[ends], verb, text);
+                return Ok(None);
             }
             Verb::Clock { host, change: ClockChange::Jump(by) } => Fault::ClockJump { host: self.host(host)?, by: *by },
             Verb::Clock { host, change: ClockChange::Drift(drift) } => {

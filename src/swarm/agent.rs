@@ -80,11 +80,15 @@ pub struct Agent {
     /// The rules of the run. The host sets them before each call.
     pub(crate) rules: Rules,
     session: Session,
+    /// Why a session has just failed. The host takes it for its journal.
+    pub(crate) failure: Option<SessionFailure>,
     /// Whether it has opened a session since the daemon started.
     registered: bool,
     backoff: Duration,
     /// When the next session's connection was dialled. SwarmKit dials before it waits out the backoff.
     dialled: Time,
+    /// The length of that backoff, during which the handshakes proceed.
+    pub(crate) head_start: Duration,
     /// Whether that connection was to the local manager, which has stopped since.
     dialled_closed: bool,
     /// When a manager last responded. The node's network keys are current as of this time.
@@ -105,6 +109,15 @@ enum Session {
     Waiting,
     Registering { manager: HostId },
     Open { manager: HostId, id: u64, sequence: u64, heartbeat_in_flight: bool },
+}
+
+/// Why a session ended, or could not be opened.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SessionFailure {
+    RegistrationTimeout,
+    HeartbeatTimeout,
+    /// The connection failed, or the manager refused or closed the session.
+    Disconnected,
 }
 
 impl Agent {
@@ -141,6 +154,8 @@ impl Agent {
             registered: false,
             backoff: Duration::ZERO,
             dialled: now,
+            head_start: Duration::ZERO,
+            failure: None,
             dialled_closed: false,
             heard: Time::ZERO,
             generation: 0,
@@ -237,13 +252,17 @@ impl Agent {
             AgentTimer::Connect(_) if self.session == Session::Waiting => self.connect(now, out),
             AgentTimer::RegisterTimeout(_) => {
                 if let Session::Registering { manager } = self.session {
-                    self.end_session(manager, now, out);
+                    // The same timer fires early if there is no route to the manager.
+                    let timed_out = now >= self.dialled + self.head_start + CALL_TIMEOUT;
+                    let failure =
+                        if timed_out { SessionFailure::RegistrationTimeout } else { SessionFailure::Disconnected };
+                    self.fail_session(manager, failure, now, out);
                 }
             }
             AgentTimer::Heartbeat(_) => self.send_heartbeat(now, out),
             AgentTimer::CallTimeout(_) => {
                 if let Session::Open { manager, heartbeat_in_flight: true, .. } = self.session {
-                    self.end_session(manager, now, out);
+                    self.fail_session(manager, SessionFailure::HeartbeatTimeout, now, out);
                 }
             }
             AgentTimer::Task(key, generation) if self.tasks.get_mut(&key).is_some_and(|task| task.wake(generation)) => {
@@ -280,8 +299,13 @@ impl Agent {
         self.session = Session::Waiting;
         self.dialled = now;
         self.backoff = (BACKOFF_STEP + self.backoff * 2).min(BACKOFF_MAX);
-        let wait = self.rng.between(Duration::ZERO, self.backoff);
-        out.alarms.push((now + wait, AgentTimer::Connect(self.generation)));
+        self.head_start = self.rng.between(Duration::ZERO, self.backoff);
+        out.alarms.push((now + self.head_start, AgentTimer::Connect(self.generation)));
+    }
+
+    fn fail_session(&mut self, manager: HostId, failure: SessionFailure, now: Time, out: &mut AgentOutbox) {
+        self.failure = Some(failure);
+        self.end_session(manager, now, out);
     }
 
     fn end_session(&mut self, manager: HostId, now: Time, out: &mut AgentOutbox) {
@@ -327,7 +351,7 @@ impl Agent {
     pub fn reset(&mut self, host: HostId, now: Time, out: &mut AgentOutbox) {
         match self.session {
             Session::Registering { manager } | Session::Open { manager, .. } if manager == host => {
-                self.end_session(manager, now, out);
+                self.fail_session(manager, SessionFailure::Disconnected, now, out);
             }
             _ => {}
         }
@@ -421,7 +445,7 @@ impl Agent {
                 if let Session::Open { manager, id, .. } = self.session
                     && id == *session
                 {
-                    self.end_session(manager, now, out);
+                    self.fail_session(manager, SessionFailure::Disconnected, now, out);
                 }
             }
         }
@@ -437,15 +461,18 @@ impl Agent {
             }
             self.generation += 1;
             self.session = Session::Waiting;
+            self.head_start = Duration::ZERO;
             out.alarms.push((now, AgentTimer::Connect(self.generation)));
         }
     }
 
     fn on_refused(&mut self, session: u64, error: DispatcherError, now: Time, out: &mut AgentOutbox) {
         match self.session {
-            Session::Registering { manager } if session == 0 => self.end_session(manager, now, out),
+            Session::Registering { manager } if session == 0 => {
+                self.fail_session(manager, SessionFailure::Disconnected, now, out)
+            }
             Session::Open { manager, id, .. } if session == id || error == DispatcherError::NoLeader => {
-                self.end_session(manager, now, out);
+                self.fail_session(manager, SessionFailure::Disconnected, now, out);
             }
             _ => {}
         }

@@ -132,6 +132,22 @@ pub(crate) struct Rules {
     pub images_match_dockerfiles: bool,
     /// Traefik's Docker provider reads the labels of each container, and drops what they define differently.
     pub traefik_reads_each_container: bool,
+    /// A manager keeps writing its Raft log on a full disk.
+    pub raft_log_is_preallocated: bool,
+    /// A full disk refuses every new container, image and volume, and not only tasks and builds.
+    pub full_disks_refuse_clients: bool,
+    /// A new container waits for a slow disk.
+    pub slow_disks_delay_containers: bool,
+    /// The retransmissions of every connection allow for its round trip, and not only Raft's.
+    pub timeouts_include_round_trip: bool,
+    /// An agent's connection is set up during its backoff, before the registration's timeout starts.
+    pub agents_dial_early: bool,
+    /// The quorum is read from the managers' connections, and not from the settings of their links.
+    pub quorum_follows_connections: bool,
+    /// `unblock` and `heal all` leave the rules of `ufw` alone.
+    pub firewall_is_configuration: bool,
+    /// Of the nodes to which a user's policy gives the same score, the one with the fewest tasks wins.
+    pub equal_scores_spread: bool,
 }
 
 impl Default for Rules {
@@ -202,6 +218,26 @@ impl Rules {
         lists_name_queries: true,
         images_match_dockerfiles: true,
         traefik_reads_each_container: true,
+        raft_log_is_preallocated: true,
+        full_disks_refuse_clients: true,
+        slow_disks_delay_containers: true,
+        timeouts_include_round_trip: true,
+        agents_dial_early: true,
+        quorum_follows_connections: true,
+        firewall_is_configuration: true,
+        equal_scores_spread: true,
+    };
+
+    pub(crate) const MODEL_1_10: Self = Self {
+        raft_log_is_preallocated: false,
+        full_disks_refuse_clients: false,
+        slow_disks_delay_containers: false,
+        timeouts_include_round_trip: false,
+        agents_dial_early: false,
+        quorum_follows_connections: false,
+        firewall_is_configuration: false,
+        equal_scores_spread: false,
+        ..Self::CURRENT
     };
 
     const MODEL_1_9: Self = Self {
@@ -210,7 +246,7 @@ impl Rules {
         lists_name_queries: false,
         images_match_dockerfiles: false,
         traefik_reads_each_container: false,
-        ..Self::CURRENT
+        ..Self::MODEL_1_10
     };
 
     const MODEL_1_8: Self = Self {
@@ -297,6 +333,7 @@ impl Rules {
             "1.7" => Self::MODEL_1_7,
             "1.8" => Self::MODEL_1_8,
             "1.9" => Self::MODEL_1_9,
+            "1.10" => Self::MODEL_1_10,
             _ => Self::CURRENT,
         }
     }

@@ -350,6 +350,9 @@ impl World {
     /// Continues with the rules of another model version.
     pub(crate) fn set_rules(&mut self, rules: Rules) {
         self.env.rules = rules;
+        self.env.net.ignore_round_trips(!rules.timeouts_include_round_trip);
+        self.env.net.merge_port_rules(!rules.firewall_is_configuration);
+        self.env.apply_tie_rule();
         if !rules.links_follow_tcp {
             self.env.net.use_earlier_model(rules.total_loss_disconnects);
         } else if self.env.net.has_earlier_model() {

@@ -76,7 +76,11 @@ impl NodeScores {
             Some(_) if scheduler.nominated_node(task.key) == selected => Some(t!(score_by_rebalancer)),
             Some(_) if strategy.draws_nodes() => Some(t!(score_drawn)),
             Some(_) if !task.spec.preferences.is_empty() => Some(t!(score_by_preference)),
-            Some(node) => tie_break(world, &verdicts, node),
+            Some(node) => tie_break(world, &verdicts, node).or_else(|| {
+                let winner = verdicts.iter().find(|verdict| verdict.node == node)?;
+                let by_tasks = scheduler.won_by_fewer_tasks(&earlier, state, task, &verdicts, winner, world.now());
+                by_tasks.then(|| t!(score_tie_by_tasks))
+            }),
         };
         Some(Self {
             task: task.key,

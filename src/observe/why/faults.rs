@@ -423,9 +423,15 @@ impl History<'_> {
         components.iter().find_map(|component| self.active_fault(at, since, &[*component]))
     }
 
-    /// A full or slow disk, which delays a manager because it persists its state before sending messages.
+    /// A full disk that has stopped a manager, or a slow one, because a manager persists its state before it sends messages.
     pub(super) fn disk_fault(&self, at: usize, since: Time, manager: HostId) -> Option<usize> {
-        self.active_fault(at, since, &[FaultTarget::DiskSpace(manager), FaultTarget::DiskLatency(manager)])
+        let stopped =
+            self.before(at, |event| matches!(event, TraceEvent::SwarmStopped { host, .. } if *host == manager));
+        let mut targets = vec![FaultTarget::DiskLatency(manager)];
+        if stopped > self.active_fault(at, since, &[FaultTarget::DiskSpace(manager)]) {
+            targets.push(FaultTarget::DiskSpace(manager));
+        }
+        self.active_fault(at, since, &targets)
     }
 
     /// The fault that left a manager with too few reachable peers for a majority.
@@ -485,7 +491,7 @@ impl History<'_> {
 fn private_effect(fault: &PrivateFault, _component: FaultTarget) -> Option<bool> {
     match fault {
         // The released fault in its public record has the same effect.
-        PrivateFault::Interface(..) => None,
+        PrivateFault::Interface(..) | PrivateFault::DiskExhausted(_) | PrivateFault::Firewall { .. } => None,
         PrivateFault::Policy(_) | PrivateFault::Rebalancer(_) | PrivateFault::Queue(_) | PrivateFault::Outage => None,
     }
 }

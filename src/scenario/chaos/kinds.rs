@@ -111,7 +111,7 @@ pub const KINDS: &[Kind] = &[
     Kind { word: "disk", about: "each write to the host's disk takes 50ms to 2s", draw: disk },
     Kind {
         word: "disk full",
-        about: "writes to the host's disk fail until space is freed",
+        about: "the host cannot create containers, images or volumes until space is freed",
         draw: |context, _| {
             GeneratedFault::on_victim(
                 context,
@@ -148,6 +148,14 @@ const OPT_IN: &[Kind] = &[
     Kind { word: "clock", about: "the host's clock is 1s to 36h ahead or behind", draw: clock },
     Kind { word: "block", about: "a firewall on the host blocks one of Swarm's ports", draw: block },
     Kind { word: KILL_LABEL, about: "all targets with the same value of `label` lose power", draw: kill_group },
+    Kind {
+        word: "disk exhausted",
+        about: "the host's disk is full, and a manager stops because its Raft log has run out of space",
+        draw: |context, _| {
+            let host = context.victim;
+            GeneratedFault::on_victim(context, format!("disk {host} exhausted"), format!("disk {host} ok"))
+        },
+    },
 ];
 
 pub(in crate::scenario) fn all_kinds() -> impl Iterator<Item = &'static Kind> + Clone {

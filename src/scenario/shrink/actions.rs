@@ -238,6 +238,9 @@ impl LabCommand {
             Self::Each(verbs) => verbs.iter().flat_map(|(verb, text)| verb_effects(verb, text, healthy)).collect(),
             Self::Links(groups, change) => link_effects(groups, change, healthy),
             Self::ClockOk(host) => repairs(&["clock", "drift"], &[host]),
+            Self::DiskExhausted(host) => {
+                verb_effects(&Verb::Disk { host: host.clone(), state: DiskState::Full }, text, healthy)
+            }
             Self::HealAll => {
                 let of_hosts = ["power", "pause", "port", "disk", "clock", "drift", "registry"];
                 [repairs(&of_hosts, &[]), repairs(&LINK_FAULTS, &[])].concat()

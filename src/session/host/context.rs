@@ -8,7 +8,7 @@ use crate::session::lookup::Destination;
 use crate::session::{Session, Terminal, TerminalId};
 use crate::shell::{Environment, System};
 use crate::swarm::rules::Rules;
-use crate::swarm::world::{DaemonState, Fault, World};
+use crate::swarm::world::{AnyFault, DaemonState, World};
 use std::sync::Arc;
 
 /// The world, the hosts' files and the terminal that runs a program. Other terminals and the recording are out of reach.
@@ -81,7 +81,7 @@ impl<'a> Context<'a> {
     }
 
     /// Injects a fault as if the lab command `text` had been typed.
-    pub(super) fn inject(&mut self, fault: Fault, text: &str) -> Result<(), Text> {
+    pub(super) fn inject(&mut self, fault: impl Into<AnyFault>, text: &str) -> Result<(), Text> {
         self.session.inject(self.terminal, fault, text)?;
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! `ufw` on a host: a list of rules for incoming traffic, applied as `block` and `unblock` faults.
+//! `ufw` on a host: a list of rules for incoming traffic. They are configuration, which `unblock` and `heal all` leave alone.
 //!
 //! Only the ports on which the host itself listens are blocked. Docker's rules for published ports precede ufw's.
 
@@ -7,7 +7,7 @@ use super::ssh::SSH_PORT;
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::swarm::network::{DATA_PORT, ESP_PROTOCOL, GOSSIP_PORT};
-use crate::swarm::world::Fault;
+use crate::swarm::world::PrivateFault;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
@@ -288,19 +288,17 @@ fn apply_firewall(context: &mut Context, host: HostId, firewall: &mut Firewall) 
     }
     let name = context.world().env.name(host).to_string();
     for (port, protocol) in listeners {
-        let is_blocked = context.world().env.net.blocked().any(|rule| rule == (host, port));
+        let is_blocked = context.world().env.net.firewall_closes(host, port);
         // The fault's text is a lab command, because `why` runs it again.
-        let (fault, text) = match firewall.allows(port, protocol) {
+        let (is_closed, text) = match firewall.allows(port, protocol) {
             false if !is_blocked => {
                 firewall.blocked.insert(port);
-                (Fault::Block { host, port }, format!("block {name} {port}"))
+                (true, format!("block {name} {port}"))
             }
-            true if firewall.blocked.remove(&port) && is_blocked => {
-                (Fault::UnblockPort { host, port }, format!("unblock {name} {port}"))
-            }
+            true if firewall.blocked.remove(&port) && is_blocked => (false, format!("unblock {name} {port}")),
             _ => continue,
         };
-        if let Err(error) = context.inject(fault, &text) {
+        if let Err(error) = context.inject(PrivateFault::Firewall { host, port, is_closed }, &text) {
             context.terminal().reject(1, error);
         }
     }

@@ -1,9 +1,10 @@
 //! `journalctl -u docker`: the events of the trace that a host's daemon logs, with dockerd's messages.
 
 use super::Context;
-use crate::engine::{Duration, Record, Time};
+use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::net::HostId;
+use crate::swarm::agent::SessionFailure;
 use crate::swarm::api::time::{date, parse_rfc3339, rfc3339_fixed};
 use crate::swarm::object::{NodeState, TaskState};
 use crate::swarm::world::record::TraceEvent;
@@ -72,13 +73,11 @@ fn parse_time(text: &str, now: Time) -> Option<Time> {
     Some(now - Duration::parse(&format!("{count}{unit}")).ok()?)
 }
 
-/// The level, the message and the error that the daemon of `host` logs for an event. `leader` is the host that led then.
-fn entry<'a>(
-    world: &World,
-    host: HostId,
-    leader: Option<HostId>,
-    event: &'a TraceEvent,
-) -> Option<(&'static str, String, Option<&'a str>)> {
+/// A level, a message and an error.
+type Entry<'a> = (&'static str, String, Option<&'a str>);
+
+/// What the daemon of `host` logs for an event. `leader` is the host that led then.
+fn entry<'a>(world: &World, host: HostId, leader: Option<HostId>, event: &'a TraceEvent) -> Option<Entry<'a>> {
     let name = world.env.name(host);
     let info = |message: String| ("info", message, None);
     let error = |message: &str, error: &'a str| ("error", message.to_owned(), Some(error));
@@ -119,6 +118,30 @@ fn entry<'a>(
     })
 }
 
+/// The journal of a host's daemon, oldest first.
+fn entries(world: &World, host: HostId) -> Vec<(Time, Entry<'_>)> {
+    let mut entries = Vec::new();
+    let mut leader = None;
+    for record in world.env.trace.iter() {
+        if let TraceEvent::Elected { host, .. } = record.what {
+            leader = Some(host);
+        }
+        entries.extend(entry(world, host, leader, &record.what).map(|entry| (record.at, entry)));
+    }
+    for (at, failure) in world.host(host).session_failures.iter() {
+        let error = match failure {
+            SessionFailure::RegistrationTimeout => Some("session initiation timed out"),
+            SessionFailure::HeartbeatTimeout => {
+                Some("rpc error: code = DeadlineExceeded desc = context deadline exceeded")
+            }
+            SessionFailure::Disconnected => None,
+        };
+        entries.push((at, ("error", "agent: session failed".into(), error)));
+    }
+    entries.sort_by_key(|(at, _)| *at);
+    entries
+}
+
 /// Runs `journalctl` with the words after its name.
 pub(super) fn run(context: &mut Context, args: &[String]) {
     if context.refuse_if_off() {
@@ -129,19 +152,17 @@ pub(super) fn run(context: &mut Context, args: &[String]) {
     let Some(query) = Query::parse(args, host.wall(now)).filter(|_| context.world().env.trace.is_on()) else {
         return context.terminal().reject(2, t!(journal_usage));
     };
-    let mut leader = None;
-    let line = |record: &Record<TraceEvent>| {
-        if let TraceEvent::Elected { host, .. } = record.what {
-            leader = Some(host);
+    let mut lines = Vec::new();
+    for (at, (level, message, error)) in entries(context.world(), host.id) {
+        let at = host.wall(now) - (now - at);
+        if query.since.is_some_and(|since| at < since) {
+            continue;
         }
-        let (level, message, error) = entry(context.world(), host.id, leader, &record.what)?;
-        let at = Some(host.wall(now) - (now - record.at)).filter(|at| query.since.is_none_or(|since| since <= *at))?;
         let prefix = format!("{} {} dockerd: ", date(at.nanos(), "%b %d %T"), host.name);
         let (prefix, time) = (if query.messages_only { "" } else { &prefix }, rfc3339_fixed(at.nanos()));
         let error = error.map(|error| format!(" error={error:?}")).unwrap_or_default();
-        Some(format!("{prefix}time=\"{time}\" level={level} msg={message:?}{error}\n"))
-    };
-    let mut lines: Vec<String> = context.world().env.trace.iter().filter_map(line).collect();
+        lines.push(format!("{prefix}time=\"{time}\" level={level} msg={message:?}{error}\n"));
+    }
     lines.drain(..lines.len().saturating_sub(query.lines.unwrap_or(usize::MAX)));
     if query.is_reversed {
         lines.reverse();

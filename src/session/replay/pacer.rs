@@ -102,25 +102,54 @@ impl Pacer {
 
 /// Replays a whole recording by its times.
 ///
-/// A command that succeeded over a bad link of an earlier model may fail over today's, and its work would be lost. Such a
-/// recording therefore keeps the earlier links until the user types again.
+/// A command that succeeded with a bad link or disk of an earlier model may fail with today's, and its work would be
+/// lost. Such a recording therefore keeps the earlier ones until the user types again.
 pub(super) fn replay(recording: &Recording) -> Result<Session, ReplayError> {
     let replayed = replay_inputs(recording);
-    let has_ideal_links = replayed.as_ref().is_ok_and(|session| !session.world().env.net.depends_on_model());
-    if has_ideal_links || Rules::of_model(&recording.model).links_follow_tcp {
+    let rules = Rules::of_model(&recording.model);
+    let world = replayed.as_ref().ok().map(Session::world);
+    if rules == Rules::CURRENT || world.is_some_and(|world| !world.differs_from_model_1_10()) {
         return replayed;
     }
+    let needs_earlier_links = !rules.links_follow_tcp && world.is_none_or(|world| world.env.net.depends_on_model());
     let mut marked = recording.clone();
+    let mut is_first = true;
     for entry in Arc::make_mut(&mut marked.inputs) {
         if let Input::Typed { text, .. } = &mut entry.input
             && Directive::parse(text).is_none()
             && Handover::parse(text).is_none()
         {
-            *text = Marker::EarlierLinks.append_to(text);
-            break;
+            if is_first && needs_earlier_links {
+                *text = Marker::EarlierLinks.append_to(text);
+            }
+            // In a lab that model 1.10 has continued, its own marker must not select today's rules.
+            if is_first || Marker::CurrentLinks.is_in(text) {
+                *text = Marker::EarlierFaults.append_to(text);
+            }
+            is_first = false;
         }
     }
     replay_inputs(&marked)
+}
+
+impl Session {
+    /// Starts or ends [`Marker::EarlierFaults`], unless an attempt has fixed the rules. The line's other markers must
+    /// have been applied.
+    pub(in crate::session) fn select_faults(&mut self, text: &str) {
+        let rules = self.world.env.rules;
+        if Marker::EarlierFaults.is_in(text) {
+            if self.replays_earlier_faults || self.replays_earlier_links || rules == Rules::CURRENT {
+                self.replays_earlier_faults = true;
+                self.replays_earlier_links = true;
+                self.world.set_rules(Rules { links_follow_tcp: rules.links_follow_tcp, ..Rules::MODEL_1_10 });
+            }
+        } else if self.replays_earlier_faults && !self.replays_earlier_links {
+            self.replays_earlier_faults = false;
+            if Marker::CurrentLinks.is_in(text) {
+                self.world.set_rules(Rules::CURRENT);
+            }
+        }
+    }
 }
 
 fn replay_inputs(recording: &Recording) -> Result<Session, ReplayError> {

@@ -45,7 +45,7 @@ fn clock_drift_affects_timers() {
 #[test]
 fn full_disk_stops_the_manager_until_space_is_freed() {
     let mut lab = swarm(3, 1);
-    lab.out("wait 10s; disk m1 full");
+    lab.out("wait 10s; disk m1 exhausted");
     // The leader cannot write and stops, so another manager takes over.
     lab.run("docker service create -d --name one nginx");
     lab.out("wait 1m");

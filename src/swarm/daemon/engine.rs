@@ -13,6 +13,7 @@ mod command;
 mod container;
 mod database;
 mod dependency;
+pub(crate) mod disk;
 mod events;
 mod exec;
 pub mod filesystem;
@@ -183,6 +184,7 @@ pub struct Engine {
     /// Restarting containers that wait for their overlay attachments.
     reattaching: BTreeSet<ContainerId>,
     last_number: u32,
+    slow_writes: disk::SlowWrites,
     memory: memory::HostMemory,
     data_folders: database::DataFolders,
     /// The containers whose proxy follows the events of this engine.
@@ -316,6 +318,9 @@ impl Engine {
             EngineTimer::Prepared(task, operation) => {
                 if self.preparing.get(&task).is_some_and(|(current, _)| *current == operation) {
                     let (_, task) = self.preparing.remove(&task).expect("looked up just now");
+                    if let Err(error) = self.check_space(disk::DiskWrite::Container, cx.disk_full) {
+                        return out.outcomes.push((task.key, operation, Outcome::Refused(error.message.into())));
+                    }
                     let expanded = self.provision.expanded_spec(&task);
                     let spec = expanded.as_deref().unwrap_or(&task.spec.api.container_spec);
                     let exposed = cx.catalogue.stack_ports(&task.service_name, &task.spec.image);

@@ -1,5 +1,6 @@
 //! Managed plugins. An enabled plugin is reported to the managers, and the scheduler then places tasks that need it.
 
+use super::engine::disk::DiskWrite;
 use super::images::with_tag;
 use super::registry::digest;
 use super::{Daemon, Output};
@@ -33,6 +34,7 @@ impl Daemon<'_> {
             t!(images_volume_plugin, name)
         }));
         let kind = if is_log_driver { PluginKind::Log } else { PluginKind::Volume };
+        self.engine.check_space(DiskWrite::Download, self.cx.disk_full)?;
         self.engine.plugins.push(InstalledPlugin { plugin: Plugin { kind, name: name.into() }, enabled: false });
         Ok(duration)
     }

@@ -9,6 +9,7 @@ mod storage;
 pub(crate) use storage::Storage;
 
 use super::Daemon;
+use super::engine::disk::DiskWrite;
 use super::engine::filesystem::volume_path;
 use super::engine::{EngineEvent, EventSubject};
 use super::file_server::Reachability;
@@ -217,6 +218,7 @@ impl Daemon<'_> {
         let name = if name.is_empty() { self.cx.ids.local_network(self.name, "volume") } else { name.clone() };
         if !self.engine.volumes.has(&name) {
             super::validate::volumes::verify_new(&name, driver, options, self.description)?;
+            self.engine.check_space(DiskWrite::Volume(&name), self.cx.disk_full)?;
             let driver = Driver { name: driver.clone(), options: options.clone() };
             self.engine.add_volume(&name, labels.clone(), driver, self.wall());
             let event = self.volume_event("create", &name);

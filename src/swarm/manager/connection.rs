@@ -8,7 +8,7 @@
 //! Source: raft-and-security.md §1.9.
 
 use crate::engine::{Duration, Key, Time};
-use crate::net::{HostId, Loss, MAX_RTO, MIN_RTO, Net, Path, RETRANSMISSION_LIMIT, Transmission};
+use crate::net::{HostId, Loss, MAX_RTO, Net, Path, RETRANSMISSION_LIMIT, SEND_TIMEOUT, Transmission, first_timeout};
 use crate::swarm::rules::Rules;
 
 /// The kernel's clock tick, with `CONFIG_HZ=250`.
@@ -41,7 +41,7 @@ enum State {
 impl State {
     /// The state after a segment was lost `now`. `timers` determines those of the sender's host.
     fn retransmitting(now: Time, round_trip: Duration, timers: Key) -> Self {
-        let timeout = (MIN_RTO + round_trip.max(JIFFY)).min(MAX_RTO);
+        let timeout = first_timeout(round_trip.max(JIFFY));
         let epoch = Time::ZERO - JIFFY * timers.below(1, 512) as i64;
         // A tail loss probe comes first, and the timeout that follows it is not doubled.
         Self::Retransmitting { since: now, epoch, next: expiry(now, timeout, epoch), timeout: timeout / 2 }
@@ -206,6 +206,23 @@ impl Connection {
             return None;
         }
         self.retries_at(now)
+    }
+
+    /// Whether random loss lets nothing through from `now` until `deadline`, if the link stays as it is.
+    pub(crate) fn is_stalled(self, now: Time, deadline: Time) -> bool {
+        if self.loss.is_none() {
+            return false;
+        }
+        match self.at(deadline).state {
+            State::Retransmitting { .. } => true,
+            State::Established | State::Idle(_) => false,
+            // No segment waits, so what counts is whether a dial would succeed. Each takes up to one timeout.
+            State::Closed => {
+                let period = SEND_TIMEOUT.as_nanos();
+                let mut dials = (now.nanos() / period..deadline.nanos() / period).map(|n| Time::from_nanos(n * period));
+                dials.all(|at| self.draw(at) != Transmission::Acknowledged)
+            }
+        }
     }
 
     /// Whether a message leaves the connection as it is.

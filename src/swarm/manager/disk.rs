@@ -2,7 +2,7 @@
 //!
 //! A Raft write goes to the page cache and is durable once flushed; responses are sent only then. Killing the process
 //! therefore loses nothing. A power failure loses the unflushed write and any commit index advance since the last
-//! flush, neither of which was acknowledged. A full disk stops the manager with an error, and the daemon restarts it
+//! flush, neither of which was acknowledged. A full log stops the manager with an error, and the daemon restarts it
 //! with backoff.
 //!
 //! Source: raft-and-security.md §1.3, §1.8; the engine's `daemon/cluster/noderunner.go` for the delays.

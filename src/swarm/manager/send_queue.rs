@@ -38,6 +38,11 @@ impl SendQueues {
         self.call(peer).is_some_and(|call| now - call.message.queued > SEND_TIMEOUT)
     }
 
+    /// The number of messages to this peer whose calls have yet to start.
+    pub(crate) fn length(&self, peer: HostId) -> usize {
+        self.0.get(&peer).map_or(0, |queue| queue.waiting.len())
+    }
+
     pub(crate) fn get_mut(&mut self, peer: HostId) -> Option<&mut SendQueue> {
         self.0.get_mut(&peer)
     }

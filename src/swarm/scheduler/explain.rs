@@ -98,6 +98,23 @@ impl Scheduler {
         mirror.order.iter().filter_map(score).collect()
     }
 
+    /// Whether `winner` beat an eligible node with the same user-defined score by having fewer tasks.
+    pub(crate) fn won_by_fewer_tasks(
+        &self,
+        placed: &[(TaskKey, NodeKey)],
+        state: &State,
+        task: &Arc<Task>,
+        verdicts: &[NodeVerdict],
+        winner: &NodeVerdict,
+        now: Time,
+    ) -> bool {
+        let mirror = self.with_placements(placed, state).mirror;
+        let ranking = Ranking::new(&self.strategy, task, &mirror, &state.services, &mut self.neighbours.clone(), now);
+        let best = ranking.rank_in(&mirror, winner.node);
+        let rivals = verdicts.iter().filter(|it| matches!(it.verdict, Verdict::Rank(_)) && it.branch == winner.branch);
+        rivals.map(|rival| ranking.rank_in(&mirror, rival.node)).any(|rank| rank.terms == best.terms && rank > best)
+    }
+
     /// A copy of the scheduler in which these tasks are assigned.
     fn with_placements(&self, placed: &[(TaskKey, NodeKey)], state: &State) -> Self {
         let mut scheduler = self.clone();

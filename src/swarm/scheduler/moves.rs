@@ -84,7 +84,7 @@ impl<'a> MovePlanner<'a> {
         let (errors, now) = (&mut self.scheduler.score_errors, self.now);
         let costs = nodes.iter().filter_map(|&node| {
             let (info, rank) = (mirror.nodes.get(node)?, ranking.rank_in(mirror, node));
-            if rank == Rank::LAST
+            if rank.is_last()
                 && let Some(first) = ranking.error(info, mirror.load(task.service, node))
             {
                 errors.get_or_insert(ScoreErrors { count: 0, first, at: now }).count += 1;

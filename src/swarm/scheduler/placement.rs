@@ -75,7 +75,7 @@ impl Placement<'_, '_, '_> {
             let leaf = tree.descend(preferences, &info.node, of_service);
             let rank = self.ranking.rank(info, load);
             // Count score errors only for nodes that pass the filters.
-            if rank == Rank::LAST
+            if rank.is_last()
                 && let Some(first) = self.ranking.error(info, load)
                 && self.pipeline.clone().process(info, of_service)
             {

@@ -27,10 +27,25 @@ pub(super) struct Load {
 
 /// A node's rank for one task. Lower is better, and equal ranks tie.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Rank(pub(super) [u64; MAX_SCORE_TERMS]);
+pub(super) struct Rank {
+    pub(super) terms: [u64; MAX_SCORE_TERMS],
+    /// Decides between equal scores of a user's policy, which may use all the terms.
+    pub(super) tie_break: u32,
+}
 
 impl Rank {
-    pub(super) const LAST: Self = Self([u64::MAX; MAX_SCORE_TERMS]);
+    pub(super) const LAST: Self = Self::of([u64::MAX; MAX_SCORE_TERMS]);
+
+    #[inline]
+    pub(super) const fn of(terms: [u64; MAX_SCORE_TERMS]) -> Self {
+        Self { terms, tie_break: 0 }
+    }
+
+    /// Whether the node has no score.
+    #[inline]
+    pub(super) fn is_last(self) -> bool {
+        self.terms == Self::LAST.terms
+    }
 }
 
 impl Policy {
@@ -38,7 +53,7 @@ impl Policy {
     #[inline]
     pub(super) fn rank_lower_bound(self, load: Load) -> Option<Rank> {
         match self {
-            Policy::Swarm => Some(Rank([0, u64::from(load.of_service), u64::from(load.active)])),
+            Policy::Swarm => Some(Rank::of([0, u64::from(load.of_service), u64::from(load.active)])),
             Policy::Spread | Policy::Binpack | Policy::Random => None,
         }
     }
@@ -47,10 +62,12 @@ impl Policy {
     #[inline]
     pub(super) fn rank(self, node: &NodeInfo, wanted: &Resources, load: Load, failures: u32) -> Rank {
         match self {
-            Policy::Swarm => Rank([u64::from(penalty(failures)), u64::from(load.of_service), u64::from(load.active)]),
-            Policy::Spread => Rank([weight(node, wanted), u64::from(load.active), 0]),
-            Policy::Binpack => Rank([2 * FULL as u64 - weight(node, wanted), u64::from(u32::MAX - load.active), 0]),
-            Policy::Random => Rank([0; 3]),
+            Policy::Swarm => {
+                Rank::of([u64::from(penalty(failures)), u64::from(load.of_service), u64::from(load.active)])
+            }
+            Policy::Spread => Rank::of([weight(node, wanted), u64::from(load.active), 0]),
+            Policy::Binpack => Rank::of([2 * FULL as u64 - weight(node, wanted), u64::from(u32::MAX - load.active), 0]),
+            Policy::Random => Rank::of([0; 3]),
         }
     }
 }

@@ -98,12 +98,18 @@ impl Ranking {
             // Kubernetes breaks ties at random. Preferring the node with fewer tasks spreads equally well and is
             // deterministic.
             Strategy::LeastAllocated | Strategy::MostAllocated | Strategy::Balanced => {
-                Rank([FULL.abs_diff(self.kubernetes_score(info)), tasks, 0])
+                Rank::of([FULL.abs_diff(self.kubernetes_score(info)), tasks, 0])
             }
-            Strategy::PowerOfTwo => Rank([tasks, 0, 0]),
-            Strategy::ZoneAware => Rank([self.zone_replicas(info).into(), load.of_service.into(), tasks]),
-            Strategy::Custom { scorer, .. } => (self.custom_score(&**scorer, info, load))
-                .map_or(Rank::LAST, |terms| Rank(terms.map(|term| descending(term.unwrap_or(0.0))))),
+            Strategy::PowerOfTwo => Rank::of([tasks, 0, 0]),
+            Strategy::ZoneAware => Rank::of([self.zone_replicas(info).into(), load.of_service.into(), tasks]),
+            Strategy::Custom { scorer, spreads_ties, .. } => {
+                let terms = match self.custom_score(&**scorer, info, load) {
+                    Ok(terms) => terms.map(|term| descending(term.unwrap_or(0.0))),
+                    Err(_) => Rank::LAST.terms,
+                };
+                // Otherwise a score that an assignment leaves unchanged would put every task on the first winner.
+                Rank { terms, tie_break: if *spreads_ties { load.active } else { 0 } }
+            }
         }
     }
 

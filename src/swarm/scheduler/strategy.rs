@@ -26,6 +26,8 @@ pub(crate) enum Strategy {
         scorer: Arc<dyn Scorer>,
         /// What each host uses, if the score reads it.
         usage: Arc<BTreeMap<HostId, Resources>>,
+        /// Whether the node with the fewest tasks wins among equal scores.
+        spreads_ties: bool,
     },
 }
 

@@ -5,9 +5,38 @@ use super::record::TraceEvent;
 use super::{Env, Host};
 use crate::engine::Time;
 use crate::net::{Boot, HostId};
-use crate::swarm::agent::{Agent, AgentOutbox, AgentTimer};
+use crate::swarm::agent::{Agent, AgentOutbox, AgentTimer, SessionFailure};
 use crate::swarm::dispatcher::{Route, ToAgent, ToDispatcher};
 use crate::swarm::manager::context::no_leader;
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+/// The latest failures of a host's sessions, for its journal. They are not events, because an agent without a manager
+/// fails every few seconds for as long as a run lasts.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct SessionFailures(Arc<VecDeque<(Time, SessionFailure)>>);
+
+impl SessionFailures {
+    const LIMIT: usize = 100;
+
+    #[cold]
+    fn push(&mut self, at: Time, failure: SessionFailure) {
+        // A ready-made swarm starts all its agents before it has a leader, which a real one never does.
+        if at < Time::ZERO {
+            return;
+        }
+        let failures = Arc::make_mut(&mut self.0);
+        if failures.len() == Self::LIMIT {
+            failures.pop_front();
+        }
+        failures.push_back((at, failure));
+    }
+
+    /// Oldest first.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (Time, SessionFailure)> {
+        self.0.iter().copied()
+    }
+}
 
 impl Host {
     /// Notifies an agent that this manager has no leader to relay to.
@@ -56,6 +85,9 @@ impl Host {
         let had_session = session.is_some();
         let mut out = env.agent_outbox.take().unwrap_or_default();
         act(agent, env.kernel.now(), &mut out);
+        if let Some(failure) = agent.failure.take() {
+            self.session_failures.push(env.kernel.now(), failure);
+        }
         let registered = !had_session && agent.session().is_some();
         if had_session && agent.session() != session {
             self.engine.close_logs();

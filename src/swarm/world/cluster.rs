@@ -34,6 +34,7 @@ use crate::swarm::api::{Answer, ApiError, Failure, Request};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::registry::pin_image;
 use crate::swarm::daemon::{NOT_IN_SWARM, SwarmRequest};
+pub(super) use call::CALL_TIMEOUT;
 use call::CallKind;
 use std::sync::Arc;
 

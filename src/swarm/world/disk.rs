@@ -1,12 +1,15 @@
-//! A host's persistent state (Raft log, node identity, agent tasks), and the effect of crashes on it.
+//! A host's persistent state (Raft log, node identity, agent tasks), and the effect of crashes and disk faults on it.
 
-use super::Host;
+use super::event::Event;
+use super::{Env, Host};
 use crate::engine::Duration;
+use crate::i18n::t;
 use crate::net::HostId;
 use crate::swarm::agent::AgentTask;
 use crate::swarm::ca::Credentials;
 use crate::swarm::manager::RaftDisk;
 use crate::swarm::object::{Id, NodeKey, Role, TaskKey};
+use crate::swarm::rules::Rules;
 use crate::swarm::store::LineageId;
 use std::collections::BTreeMap;
 
@@ -45,10 +48,34 @@ pub struct NodeIdentity {
 }
 
 impl Host {
+    /// Whether a write to the Raft log fails. A full disk spares a log that exists (raft-and-security.md §1.11).
+    #[inline]
+    pub(crate) fn is_log_full(&self, rules: &Rules) -> bool {
+        self.disk.full && (self.log_exhausted || self.initialises() || !rules.raft_log_is_preallocated)
+    }
+
+    pub(super) fn fill_disk(&mut self, env: &mut Env) {
+        self.disk.full = true;
+        env.assume(t!(assume_full_disk));
+    }
+
+    /// Sets the time of a write, and frees the disk's space.
+    pub(super) fn reset_disk(&mut self, latency: Duration, env: &mut Env) {
+        // Keep the latency above zero, or a write would complete in the middle of the pass that issued it.
+        self.disk.latency = latency.max(Duration::from_micros(1));
+        self.disk.full = false;
+        self.log_exhausted = false;
+        // The engine's own times already include the writes of a sound disk.
+        let delay = (latency - env.settings.disk_latency).max(Duration::ZERO);
+        for (at, timer) in self.engine.set_disk_delay(delay, env.kernel.now()) {
+            env.kernel.schedule(at, Event::Engine(self.id, timer));
+        }
+    }
+
     /// Completes pending writes when the process dies but the kernel keeps running.
     pub fn raft_flushed(&mut self) {
         let pending = self.manager.as_mut().and_then(|manager| manager.take_pending_write());
-        if let (Some(ready), Some(disk), false) = (pending, &mut self.disk.raft, self.disk.full) {
+        if let (Some(ready), Some(disk)) = (pending, &mut self.disk.raft) {
             disk.stored.write(&ready);
         }
         self.disk.unsynced_commit = None;

@@ -13,6 +13,7 @@ use crate::swarm::api::{ApiError, ExecResult, Filters, Request, Response};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::EngineTimer;
 use crate::swarm::daemon::build::{Builder, context};
+use crate::swarm::daemon::engine::disk::DiskWrite;
 use crate::swarm::daemon::image::{canonical, familiar, repository, tag};
 use crate::swarm::daemon::registry::{HUB, NO_CREDENTIALS, Storage, domain, layers_of};
 use crate::swarm::network::path::{PacketOutcome, RequestSource};
@@ -78,8 +79,8 @@ impl World {
         progress: &mut Progress,
     ) -> Result<(), ApiError> {
         let (host, env) = self.host_mut(id);
-        if host.disk.full && matches!(operation, Operation::Build(_) | Operation::Commit(..)) {
-            return Err(ApiError::new(500, "write /var/lib/containerd: no space left on device"));
+        if matches!(operation, Operation::Build(_) | Operation::Commit(..)) {
+            host.engine.check_space(DiskWrite::Build, host.disk.full)?;
         }
         let (mut failure, client_host) = (None, env.registry.client_host(client, id));
         let new_names = match &operation {

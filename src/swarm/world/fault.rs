@@ -320,12 +320,14 @@ impl World {
                 }
             }
             Fault::UnblockPort { host, port } => self.env.net.unblock(host, port),
-            // Keep the latency above zero, or a write would complete in the middle of the pass that issued it.
             Fault::Disk { host, latency } => {
-                let disk = &mut self.host_mut(host).0.disk;
-                (disk.latency, disk.full) = (latency.max(Duration::from_micros(1)), false);
+                let (host, env) = self.host_mut(host);
+                host.reset_disk(latency, env);
             }
-            Fault::DiskFull(host) => self.host_mut(host).0.disk.full = true,
+            Fault::DiskFull(host) => {
+                let (host, env) = self.host_mut(host);
+                host.fill_disk(env);
+            }
             Fault::ClockJump { host, by } => self.host_mut(host).0.clock.jump(by),
             Fault::ClockDrift { host, drift } => {
                 let now = self.now();
@@ -432,13 +434,16 @@ impl World {
         let blocked: Vec<u16> = self
             .env
             .net
-            .blocked()
+            .blocked_by_faults()
             .chain(self.env.net.blocked_out())
             .filter(|(other, _)| *other == host)
             .map(|(_, port)| port)
             .collect();
         if port.map_or(!blocked.is_empty(), |port| blocked.contains(&port)) {
             return Ok(());
+        }
+        if self.env.net.blocked().any(|rule| rule.0 == host && port.is_none_or(|port| port == rule.1)) {
+            return Err(t!(fault_error_firewall, name));
         }
         let ports: Vec<String> = blocked.iter().map(u16::to_string).collect();
         Err(match port {
@@ -464,8 +469,13 @@ impl World {
 
     /// Ends the daemon process abruptly. The kernel resets its connections.
     fn end_daemon(&mut self, host: HostId, state: DaemonState) {
-        let (dying, _) = self.host_mut(host);
+        let (dying, env) = self.host_mut(host);
         dying.set_paused(false);
+        if dying.is_log_full(&env.rules)
+            && let Some(manager) = &mut dying.manager
+        {
+            manager.take_pending_write();
+        }
         dying.raft_flushed();
         dying.daemon_gone(state);
         self.env.boots[host.index()] += 1;

@@ -1,6 +1,7 @@
 //! A simulated host: its disk, daemon and containers, and the dispatch of events to its components.
 
 use super::Env;
+use super::agent::SessionFailures;
 use super::cluster::{Call, LogStream, NodeRun, NotStarted, RoleChange};
 use super::disk::Disk;
 use super::event::{Body, ClientId, Event, Packet};
@@ -59,12 +60,15 @@ pub struct Host {
     pub broken: Option<SwarmFailure>,
     /// Persistent state, which survives a crash.
     pub disk: Disk,
+    /// Whether the Raft log has used up its preallocated space on a full disk.
+    pub(super) log_exhausted: bool,
     /// The container engine.
     pub engine: Engine,
     /// The running manager, if any.
     pub manager: Option<Manager>,
     /// The running agent, if any.
     pub agent: Option<Agent>,
+    pub(crate) session_failures: SessionFailures,
     /// The initial store contents, which the first leader of a new cluster writes.
     pub setup: Option<Arc<Setup>>,
     /// Renews the node's certificate while the swarm node runs.
@@ -134,6 +138,8 @@ impl Host {
             clock: Clock::default(),
             broken: None,
             disk: Disk { latency: disk_latency, ..Disk::default() },
+            log_exhausted: false,
+            session_failures: SessionFailures::default(),
             engine,
             manager: None,
             agent: None,

@@ -10,15 +10,15 @@ use super::event::{Body, Event, Packet, SEND_TIMEOUT};
 use super::record::TraceEvent;
 use super::{Env, StreamKey};
 use crate::engine::{Duration, EventId, Time};
-use crate::net::{ARP_TIMEOUT, Boot, EPHEMERAL, HostId, LinkSpec, MIN_RTO, Transit, Transmission};
+use crate::net::{ARP_TIMEOUT, Boot, EPHEMERAL, HostId, LinkSpec, MAX_RTO, MIN_RTO, Transit, Transmission};
 use crate::swarm::agent::CALL_TIMEOUT;
 use crate::swarm::dispatcher::ToDispatcher;
 use crate::swarm::networkdb::gossip::plane::Event as Gossiped;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Maximum number of retransmissions. They span 25 s, by which time every call has timed out.
-const MAX_RETRANSMITS: u32 = 7;
+/// Retransmissions end after this time, by which every call has timed out.
+const RETRANSMISSION_SPAN: Duration = Duration::from_secs(25);
 /// The first retransmission timeout of a SYN.
 const SYN_TIMEOUT: Duration = Duration::from_secs(1);
 /// A SYN is retransmitted after 1 s and 3 s. The agent gives up before the next one is due.
@@ -43,9 +43,17 @@ pub(super) struct Backoff {
     /// The number of the next retransmission.
     attempt: u32,
     due: Time,
+    first_timeout: Duration,
     /// Whether the retransmitted segment has arrived, so that only its acknowledgement is missing.
     has_arrived: bool,
     undelivered: Arc<Segments>,
+}
+
+impl Backoff {
+    /// Whether no retransmission follows the one that is due.
+    fn is_last(&self) -> bool {
+        self.first_timeout * ((1 << self.attempt) - 1) >= RETRANSMISSION_SPAN
+    }
 }
 
 impl Env {
@@ -64,7 +72,7 @@ impl Env {
 
     pub(super) fn send_packet(&mut self, packet: Arc<Packet>) {
         let Packet { from, to, .. } = *packet;
-        if packet.body.opens_session() && self.net.loss(from, to, ()).is_some() {
+        if packet.body.opens_session() && self.needs_own_connection(from, to) {
             self.drop_session_packets(from, to);
             return self.connect(packet, 0);
         }
@@ -72,7 +80,7 @@ impl Env {
             && !matches!(packet.body, Body::Raft(_))
             && let Some(backoff) = self.stalled.get(&packet.stream())
         {
-            if backoff.attempt == MAX_RETRANSMITS && packet.body.opens_session() {
+            if backoff.is_last() && packet.body.opens_session() {
                 return self.connect(packet, 0);
             }
             if backoff.attempt > 1 || !backoff.undelivered.is_empty() {
@@ -82,6 +90,14 @@ impl Env {
             self.stalled.remove(&packet.stream());
         }
         self.transmit(packet);
+    }
+
+    /// Whether a new session would wait too long if it shared the streams of the previous one.
+    #[cold]
+    fn needs_own_connection(&self, agent: HostId, manager: HostId) -> bool {
+        let streams = [(agent, manager, true), (manager, agent, false)];
+        let mut backoffs = streams.iter().filter_map(|stream| self.stalled.get(stream));
+        self.net.loss(agent, manager, ()).is_some() || backoffs.any(|backoff| backoff.first_timeout > MIN_RTO)
     }
 
     /// Sends a request that stays in the sender's kernel until the retransmission at `leaves`.
@@ -109,7 +125,7 @@ impl Env {
 
     /// Sends an agent's registration. A real session has a new connection, which never waits behind the previous one.
     ///
-    /// Without random loss, sharing the old stream is a good approximation until its last backoff, which at 12.8 s
+    /// On a fast, lossless link, sharing the old stream is a good approximation until its last backoff, which at 12.8 s
     /// outlasts two whole attempts.
     #[cold]
     fn connect(&mut self, packet: Arc<Packet>, attempt: u32) {
@@ -226,9 +242,13 @@ impl Env {
 
     /// Sets the timer for a stream's retransmission number `attempt`. The timeout doubles with each one.
     fn back_off(&mut self, stream: StreamKey, attempt: u32, has_arrived: bool, undelivered: Segments) {
-        let first_timeout = if stream.1 == CONNECTING { SYN_TIMEOUT } else { MIN_RTO };
-        let due = self.kernel.now() + first_timeout * (1 << (attempt - 1));
-        self.stalled.insert(stream, Backoff { attempt, due, has_arrived, undelivered: Arc::new(undelivered) });
+        let first_timeout = match stream {
+            (_, CONNECTING, _) => SYN_TIMEOUT,
+            (from, to, _) => self.net.retransmission_timeout(self.net.link(from, to).round_trip()),
+        };
+        let due = self.kernel.now() + (first_timeout * (1 << (attempt - 1))).min(MAX_RTO);
+        self.stalled
+            .insert(stream, Backoff { attempt, due, first_timeout, has_arrived, undelivered: Arc::new(undelivered) });
         self.kernel.schedule(due, Event::Resend { stream, attempt });
     }
 
@@ -247,7 +267,9 @@ impl Env {
     /// processes are dropped, and so are all when the kernel gives up.
     fn retransmit(&mut self, stream: StreamKey) {
         let (from, to, to_server) = stream;
-        let Some(Backoff { attempt, mut has_arrived, undelivered, .. }) = self.stalled.remove(&stream) else { return };
+        let Some(backoff) = self.stalled.remove(&stream) else { return };
+        let is_last = backoff.is_last();
+        let Backoff { attempt, mut has_arrived, undelivered, .. } = backoff;
         let mut segments = Arc::unwrap_or_clone(undelivered);
         segments.retain(|(packet, _)| packet.from_boot == self.boots[from.index()]);
         if to == CONNECTING {
@@ -263,7 +285,7 @@ impl Env {
             self.for_each_segment(vec![segments.remove(0)], Self::deliver);
             has_arrived = true;
         }
-        if attempt < MAX_RETRANSMITS && (has_arrived || !segments.is_empty()) {
+        if !is_last && (has_arrived || !segments.is_empty()) {
             self.back_off(stream, attempt + 1, has_arrived, segments);
         }
     }

@@ -36,8 +36,9 @@ impl Host {
     #[inline]
     fn manager_context<'a>(&'a mut self, env: &'a mut Env) -> Option<(&'a mut Manager, Context<'a>)> {
         let recovery = if self.calls.is_empty() { None } else { pending_recovery(&self.calls).map(Arc::as_ref) };
+        let full = self.is_log_full(&env.rules);
         let manager = self.manager.as_mut()?;
-        let Disk { raft, unsynced_commit, credentials, latency, full, .. } = &mut self.disk;
+        let Disk { raft, unsynced_commit, credentials, latency, .. } = &mut self.disk;
         let context = Context {
             host: self.id,
             boot: self.boot,
@@ -55,7 +56,7 @@ impl Host {
             names: &env.names,
             setup: self.setup.as_deref(),
             recovery,
-            storage: Storage { raft, unsynced_commit, credentials, latency: *latency, full: *full },
+            storage: Storage { raft, unsynced_commit, credentials, latency: *latency, full },
             ids: &mut env.ids,
             last_proposal: &mut env.proposals,
             lineages: &mut env.lineages,

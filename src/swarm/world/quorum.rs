@@ -3,8 +3,9 @@
 //! A quorum is a majority of members, not of hosts. A manager that leaves without being demoted stays a member, and its
 //! host becomes another member if it joins again.
 
+use super::cluster::CALL_TIMEOUT;
 use crate::engine::Duration;
-use crate::net::{HostId, Quality};
+use crate::net::{HostId, Quality, SEND_TIMEOUT};
 use crate::raft::{MemberId, Role};
 use crate::swarm::manager::Manager;
 use crate::swarm::store::LineageId;
@@ -63,6 +64,16 @@ impl Quorum {
     pub(crate) fn is_lost(self) -> bool {
         self.total > 0 && !self.is_available()
     }
+}
+
+/// What latency and loss have done to the two connections between a pair of managers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum RaftLink {
+    Working,
+    /// Messages arrive, but too late for a write or a vote.
+    Late,
+    /// Nothing arrives in at least one direction.
+    Stalled,
 }
 
 /// A connection between two running managers that carries nothing yet, although the network has recovered.
@@ -153,9 +164,57 @@ impl World {
         members
     }
 
-    /// Whether Raft messages pass in both directions, and mostly in time.
+    /// Whether Raft messages pass in both directions, in time for a write that begins now.
     pub(crate) fn raft_connected(&self, a: HostId, b: HostId) -> bool {
-        a == b || (self.raft_ports_are_open(a, b) && self.env.net.quality(a, b).carries_raft())
+        a == b || (self.raft_ports_are_open(a, b) && self.link_carries_raft(a, b))
+    }
+
+    /// Like [`Self::raft_connected`], apart from cuts and closed ports (raft-and-security.md §1.10).
+    pub(crate) fn link_carries_raft(&self, a: HostId, b: HostId) -> bool {
+        self.raft_link(a, b) == RaftLink::Working
+    }
+
+    fn raft_link(&self, a: HostId, b: HostId) -> RaftLink {
+        let net = &self.env.net;
+        if !self.env.rules.quorum_follows_connections || !net.delays_replies(a, b) {
+            return match net.quality(a, b) {
+                Quality::Sound | Quality::Lossy | Quality::Unstable => RaftLink::Working,
+                Quality::TooSlow => RaftLink::Late,
+                Quality::TooLossy | Quality::NearlyDead | Quality::Dead => RaftLink::Stalled,
+            };
+        }
+        if self.is_stalled(a, b) || self.is_stalled(b, a) {
+            RaftLink::Stalled
+        } else if self.replies_are_late(a, b) {
+            RaftLink::Late
+        } else {
+            RaftLink::Working
+        }
+    }
+
+    /// Whether a connection stays in backoff until a write has timed out and a leader has missed the peer.
+    fn is_stalled(&self, from: HostId, to: HostId) -> bool {
+        let Some(manager) = &self.host(from).manager else { return false };
+        let settings = &self.env.settings;
+        let step_down = settings.tick * (2 * i64::from(settings.election_tick));
+        let deadline = self.now() + step_down.max(CALL_TIMEOUT);
+        let mut connections = manager.peers.on(to).filter_map(|peer| peer.connection).peekable();
+        connections.peek().is_some() && connections.all(|connection| connection.is_stalled(self.now(), deadline))
+    }
+
+    /// Whether the calls between two managers time out, and nothing can be committed with what still arrives.
+    fn replies_are_late(&self, a: HostId, b: HostId) -> bool {
+        let round_trip = self.env.net.link(a, b).round_trip();
+        if round_trip < SEND_TIMEOUT {
+            return false;
+        }
+        // A vote needs a health check within the timeout, so only a leader that is in office can use the link.
+        [(a, b), (b, a)].into_iter().all(|(from, to)| match &self.host(from).manager {
+            Some(manager) if manager.raft.role() == Role::Leader => {
+                SEND_TIMEOUT * manager.send_queues.length(to) as i64 + round_trip >= CALL_TIMEOUT
+            }
+            _ => true,
+        })
     }
 
     fn raft_ports_are_open(&self, a: HostId, b: HostId) -> bool {
@@ -173,7 +232,7 @@ impl World {
     /// member from voting for another.
     pub(crate) fn distant_leader(&self, member: &Host) -> Option<&Host> {
         let leader = self.host(member.manager.as_ref()?.leader_host(member.id)?);
-        if self.env.net.quality(member.id, leader.id) != Quality::TooSlow {
+        if self.raft_link(member.id, leader.id) != RaftLink::Late {
             return None;
         }
         let leads = leader.manager.as_ref()?.raft.role() == Role::Leader && !leader.is_paused();

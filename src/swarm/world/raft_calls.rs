@@ -119,6 +119,10 @@ impl Host {
 
     pub(super) fn on_raft_timeout(&mut self, peer: HostId, env: &mut Env) {
         if self.send_queue(peer).is_none_or(|queue| queue.on_timeout(env.kernel.now())) {
+            // On a bad link the quorum depends on the backoff and the queue, even if the peer is already Unreachable.
+            if env.net.delays_replies(self.id, peer) {
+                env.changes.raft += 1;
+            }
             self.manager_peer_failed(peer, false, env);
         }
     }

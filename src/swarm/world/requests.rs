@@ -185,7 +185,7 @@ impl World {
             Stage::Opening => self.send_first(number),
             stage @ Stage::InTransit { endpoint: server, source, return_latency: return_time, due } => {
                 if let Some(hop) = self.env.lost_segment(number, false) {
-                    self.on_segment_lost(number, Some(stage), due, hop);
+                    self.on_segment_lost(number, Some(stage), due, return_time * 2, hop);
                 } else if !self.handle_raw_connection(number, server, source, return_time) {
                     self.request_arrived(number, server, source, return_time);
                 }

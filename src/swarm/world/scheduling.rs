@@ -62,6 +62,13 @@ impl Env {
         Strategy::resolve(self.policy, self.scheduling.strategy.as_ref())
     }
 
+    /// Must be called after the policy or the rules have changed.
+    pub(super) fn apply_tie_rule(&mut self) {
+        if let Some(Strategy::Custom { spreads_ties, .. }) = &mut self.scheduling.strategy {
+            *spreads_ties = self.rules.equal_scores_spread;
+        }
+    }
+
     /// Records the policy of a scheduler turn that begins now, for [`Self::decided_by`].
     pub(super) fn record_scheduler_turn(&mut self) {
         let strategy = self.strategy();
@@ -86,6 +93,7 @@ impl World {
     pub(super) fn set_strategy(&mut self, strategy: Strategy) {
         self.env.policy = strategy.released_policy();
         self.env.scheduling.strategy = Some(strategy);
+        self.env.apply_tie_rule();
         self.sample_usage();
     }
 
@@ -101,7 +109,7 @@ impl World {
     #[cold]
     fn sample_usage(&mut self) {
         self.env.scheduling.next_sample = Time::MAX;
-        let Strategy::Custom { name, scorer, .. } = self.env.strategy() else { return };
+        let Strategy::Custom { name, scorer, spreads_ties, .. } = self.env.strategy() else { return };
         if !scorer.reads_usage() {
             return;
         }
@@ -111,7 +119,7 @@ impl World {
             let used = Resources { nano_cpus: self.host_cpu_cores(host.id), memory_bytes: host.memory_in_use(second) };
             usage.insert(host.id, used);
         }
-        self.env.scheduling.strategy = Some(Strategy::Custom { name, scorer, usage: Arc::new(usage) });
+        self.env.scheduling.strategy = Some(Strategy::Custom { name, scorer, usage: Arc::new(usage), spreads_ties });
         self.env.scheduling.next_sample = second + Duration::from_secs(1);
     }
 

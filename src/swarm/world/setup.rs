@@ -252,7 +252,7 @@ impl World {
         world.hosts = hosts;
         if world.env.net.depends_on_model() {
             // The swarm counts as established, and stored labs begin with it, so a bad network must not jam its formation.
-            world.set_rules(Rules { links_follow_tcp: false, ..Rules::CURRENT });
+            world.set_rules(Rules { links_follow_tcp: false, ..Rules::MODEL_1_10 });
         }
         world.start();
         world

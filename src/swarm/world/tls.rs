@@ -92,10 +92,14 @@ impl World {
         packet.body.is_manager_only() && self.env.rules.removed_managers_are_refused && is_listed() == Some(true)
     }
 
-    /// Whether the agent times out before its session is established. TCP, TLS and registration take one round trip
-    /// each, within [`CALL_TIMEOUT`] (control-plane.md §7.7). Such a registration never reaches a manager.
+    /// Whether the agent times out before its session is established (control-plane.md §7.7). Such a registration
+    /// never reaches a manager.
     fn registration_times_out(&self, from: HostId, to: HostId) -> bool {
-        self.env.net.link(from, to).latency * 6 > CALL_TIMEOUT
+        let link = self.env.net.link(from, to);
+        if !self.env.rules.agents_dial_early {
+            return link.latency * 6 > CALL_TIMEOUT;
+        }
+        self.host(from).agent.as_ref().is_some_and(|agent| link.first_call_time(agent.head_start) > CALL_TIMEOUT)
     }
 
     fn tls_failure(&self, from: HostId, to: HostId, body: &Body) -> Option<TlsFailure> {

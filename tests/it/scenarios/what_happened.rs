@@ -225,6 +225,9 @@ fn a_diagnosis_names_gathered_replicas_and_no_fault_that_is_over() {
     sandbox.copy_in(&root().join("tests/compat/2db997a/scenarios/starter.toml"), "s.toml");
     let report = sandbox.run("run -q s.toml --seed 694", "").stdout;
     assert!(report.contains("All 4 replicas of web are on w2") && !report.contains("At m3"), "{report}");
+    // This run needs a disk that stops the leader.
+    let faults = r#"["kill", "kill daemon", "stop daemon", "pause", "partition", "cut", "link", "disk", "disk exhausted", "flap"]"#;
+    sandbox.edit("s.toml", "[chaos]", &format!("[chaos]\nfaults = {faults}"));
     let report = sandbox.run("run -q s.toml --seed 1982", "").stdout;
     assert!(report.contains("All 4 running replicas of web were on m1"), "{report}");
 }

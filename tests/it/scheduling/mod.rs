@@ -2,5 +2,6 @@
 
 mod autoscaler;
 mod compare;
+mod equal_scores;
 mod policies;
 mod queue;

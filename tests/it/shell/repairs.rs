@@ -48,7 +48,7 @@ fn link_takes_a_host_or_groups_and_ok_restores_them() {
 }
 
 /// Each fault, and the repair that `look` names. `A` and `B` are hosts that no other fault has.
-const FAULTS: [(&str, &str); 20] = [
+const FAULTS: [(&str, &str); 21] = [
     ("kill A", "boot A"),
     ("stop A", "boot A"),
     ("kill A daemon", "boot A daemon"),
@@ -65,6 +65,7 @@ const FAULTS: [(&str, &str); 20] = [
     ("block A 7946", "unblock A 7946"),
     ("block A 4789 out", "unblock A 4789"),
     ("disk A full", "disk A ok"),
+    ("disk A exhausted", "disk A ok"),
     ("disk A slow=20ms", "disk A ok"),
     ("clock A +200d", "clock A ok"),
     ("clock A drift=500ppm", "clock A ok"),
@@ -144,6 +145,36 @@ fn plain_heal_keeps_its_effect_and_names_what_remains() {
         assert_eq!(repairs(&lab.run(&format!("{fault}; heal")).unwrap()), expected);
         assert_eq!(listed(&mut lab), expected);
     }
+}
+
+#[test]
+fn a_port_is_closed_while_ufw_or_a_fault_closes_it_and_only_the_fault_is_listed() {
+    let mut lab = Lab::new(1, 1);
+    lab.run("on w1; sudo ufw default allow; sudo ufw --force enable").unwrap();
+    let mut random = Seed(1).stream("ports", &0u8);
+    let (mut is_denied, mut is_blocked) = (false, false);
+    let commands =
+        ["ufw deny 4789", "ufw allow 4789", "block w1 4789", "heal all", "unblock", "unblock w1", "unblock w1 4789"];
+    for _ in 0..100 {
+        let command = commands[random.below(commands.len() as u64) as usize];
+        assert_eq!(lab.run(command).is_ok(), is_blocked || !command.starts_with("unblock w1"), "{command}");
+        if command.starts_with("ufw") {
+            is_denied = command.contains("deny");
+        } else {
+            is_blocked = command.starts_with("block");
+        }
+        assert_eq!(lab.session().world().env.net.passable(HostId(0), HostId(1), 4789), !is_denied && !is_blocked);
+        assert_eq!(listed(&mut lab).len(), usize::from(is_blocked), "{command}");
+    }
+}
+
+#[test]
+fn heal_all_does_not_hide_a_firewall_that_breaks_the_routing_mesh() {
+    let mut lab = Lab::new(1, 2);
+    lab.run("on w1; for port in 22 2377 7946; do sudo ufw allow $port; done; sudo ufw --force enable; on m1").unwrap();
+    lab.run("docker service create -d --name web --replicas 3 -p 80:80 nginx; wait 25s").unwrap();
+    lab.run("kill w2; wait 30s; heal all; wait 2m; load http://m1/ rate=5/s for=2s; true").unwrap();
+    lab.check("requests.failed > 0").unwrap();
 }
 
 #[test]

@@ -2,8 +2,10 @@
 
 mod autolock;
 mod certificates;
+mod disks;
 mod leader_failover;
 mod node_status;
 mod raft;
 mod recovery;
+mod remote_workers;
 mod service_modes;

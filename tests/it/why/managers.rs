@@ -248,7 +248,7 @@ fn restored_quorum_awaits_an_election() {
 
 #[test]
 fn manager_recovers_when_its_disk_is_freed() {
-    let full = "docker service create -d --name web nginx; disk m1 full; wait 30s; disk m1 ok";
+    let full = "docker service create -d --name web nginx; disk m1 exhausted; wait 30s; disk m1 ok";
     check(&format!("{full}; wait 40s; why m1"), &[fact!(node_ready, node = "m1"), because(repair("disk m1 ok"))]);
     check(
         &format!("{full}; why m1"),
@@ -260,7 +260,7 @@ fn manager_recovers_when_its_disk_is_freed() {
 fn every_fault_behind_quorum_loss_is_listed() {
     let lost = "kill m2; kill m3; wait 40s";
     let both = [fault("kill m2"), fault("kill m3")];
-    for (late, wait) in [("disk m1 full", "60s"), ("kill m1 daemon", "2s")] {
+    for (late, wait) in [("disk m1 exhausted", "60s"), ("kill m1 daemon", "2s")] {
         let late_fault = fault(late);
         check(&format!("{lost}; {late}; wait {wait}; why leader"), &[both[0].clone(), both[1].clone(), late_fault]);
     }

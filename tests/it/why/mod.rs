@@ -9,6 +9,7 @@ mod images;
 mod inventory;
 mod jobs;
 mod locales;
+mod lossy_quorum;
 mod managers;
 mod nodes;
 mod outcomes;

@@ -24,7 +24,7 @@ pub const SETUP: &str = "image shop/web calls=http://api/
     wait 20s";
 
 /// Each fault with its repair. `$A` and `$B` are different hosts. The commands for Docker may fail.
-pub const FAULTS: [(&str, &str); 30] = [
+pub const FAULTS: [(&str, &str); 31] = [
     ("kill $A", "boot $A"),
     ("kill $A; kill $B", "boot $A; boot $B"),
     ("kill $A daemon", "boot $A"),
@@ -40,6 +40,7 @@ pub const FAULTS: [(&str, &str); 30] = [
     ("link $A $B latency=3s", "link $A $B latency=1ms"),
     ("disk $A slow=3s", "disk $A ok"),
     ("disk $A full", "disk $A ok"),
+    ("disk $A exhausted", "disk $A ok"),
     ("block $A 2377", "unblock $A 2377"),
     ("block $A 7946", "unblock $A 7946"),
     ("block $A 4789", "unblock $A 4789"),
@@ -97,18 +98,19 @@ fn replicas(world: &World, name: &str) -> (usize, usize) {
     (running.map(|task| &task.name).collect::<BTreeSet<_>>().len(), desired)
 }
 
-/// The manual's rule: the port is open, the loss is below 30 % and the round trip below 2 s.
-fn counts_for_quorum(net: &Net, a: HostId, b: HostId) -> bool {
-    let link = net.link(a, b);
-    let is_open = net.passable(a, b, 2377) && net.passable(b, a, 2377);
-    a == b || (is_open && link.loss_per_million < 300_000 && link.latency < Duration::from_secs(1))
+fn is_open(net: &Net, a: HostId, b: HostId) -> bool {
+    a == b || (net.passable(a, b, 2377) && net.passable(b, a, 2377))
+}
+
+fn is_untouched(net: &Net, a: HostId, b: HostId) -> bool {
+    is_open(net, a, b) && net.link(a, b) == net.default_link()
 }
 
 /// The size of the largest group of running managers around one of `centres`.
-fn group(world: &World, centres: impl Fn(&str) -> bool) -> usize {
+fn group(world: &World, centres: impl Fn(&str) -> bool, connects: fn(&Net, HostId, HostId) -> bool) -> usize {
     let raft = WorldView(world).raft();
     let up = || raft.members.iter().filter(|member| member.up).map(|member| world.host_named(&member.name).unwrap());
-    let talk = |a, b| counts_for_quorum(&world.env.net, a, b);
+    let talk = |a, b| connects(&world.env.net, a, b);
     up().filter(|a| centres(world.env.name(*a))).map(|a| up().filter(|b| talk(a, *b)).count()).max().unwrap_or(0)
 }
 
@@ -126,8 +128,11 @@ fn check_counts(world: &World, facts: &[Fact]) -> Result<(), String> {
         .ok_or("the quorum is not shown")?;
     let (raft, reachable) = (WorldView(world).raft(), number(fact, "reachable"));
     let (total, needed) = (raft.members.len(), raft.members.len() / 2 + 1);
-    let with_leader = group(world, |name| *name == *raft.leader);
-    let most = if with_leader >= needed { with_leader } else { group(world, |_| true) };
+    // Whether a slow or lossy link counts depends on its connections. `lossy_quorum` tests that against writes.
+    let [surely_led, perhaps_led] =
+        [is_untouched, is_open].map(|connects| group(world, |name| *name == *raft.leader, connects));
+    let least = if perhaps_led >= needed { surely_led } else { group(world, |_| true, is_untouched) };
+    let most = if surely_led >= needed { perhaps_led } else { group(world, |_| true, is_open) };
     // A manager with a working link may still wait for TCP, or for its log.
     let waits = facts.iter().any(|fact| {
         ["cause_tcp_backoff", "member_without_peers", "cause_quorum_degraded"]
@@ -136,9 +141,10 @@ fn check_counts(world: &World, facts: &[Fact]) -> Result<(), String> {
     });
     let is_right = number(fact, "total") == total
         && (fact.kind == "verdict_managers" || number(fact, "needed") == needed)
-        && (reachable == most || (waits && reachable < most))
+        && reachable <= most
+        && (waits || reachable >= least)
         && raft.quorum == (reachable >= needed);
-    if is_right { Ok(()) } else { Err(format!("{most} of {total} managers are connected")) }
+    if is_right { Ok(()) } else { Err(format!("{least} to {most} of {total} managers are connected")) }
 }
 
 /// Sends requests through every node that runs, enough to reach each pair of tasks.

@@ -46,7 +46,7 @@ fn a_side_with_most_managers_and_no_quorum_has_a_reason() {
     let mut lab = WhyHarness::swarm(1, 3, 2);
     lab.run("partition m1 w1 | m2 m3 w2; wait 1s");
     assert!(stated(&lab.assessment().facts(), "partition_side_disconnected").is_none());
-    lab.run("link m2 m3 loss=40%; wait 1s");
+    lab.run("link m2 m3 loss=90%; wait 1m");
     assert!(stated(&lab.assessment().facts(), "partition_side_disconnected").is_some());
 }
 

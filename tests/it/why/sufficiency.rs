@@ -218,8 +218,11 @@ fn named_faults_reproduce_the_symptom() {
 
 #[test]
 fn adds_the_fault_whose_write_hit_a_full_disk() {
-    let script = "disk m2 full; clock w2 +1s; kill w1; wait 60s; why m2";
-    check(script, &[fault("disk m2 full"), fact!(contributing_heading).then(fault("kill w1")), !fault("clock w2 +1s")]);
+    let script = "disk m2 exhausted; clock w2 +1s; kill w1; wait 60s; why m2";
+    check(
+        script,
+        &[fault("disk m2 exhausted"), fact!(contributing_heading).then(fault("kill w1")), !fault("clock w2 +1s")],
+    );
 }
 
 #[test]

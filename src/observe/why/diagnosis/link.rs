@@ -85,9 +85,12 @@ pub(super) fn dead(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> 
     as_bad_as(cx, from.id, to.id, Quality::Dead)
 }
 
-/// The link between two managers is too slow or too lossy for Raft.
+/// A slow or lossy link keeps two managers apart.
 pub(super) fn unusable(cx: &Context<'_>, host: &Host, manager: &Host) -> Option<Finding> {
-    as_bad_as(cx, host.id, manager.id, Quality::TooSlow)
+    if cx.world.link_carries_raft(host.id, manager.id) {
+        return None;
+    }
+    as_bad_as(cx, host.id, manager.id, Quality::Lossy)
 }
 
 /// A link between running managers that delays their votes.

@@ -95,7 +95,6 @@ pub(super) fn firewall(cx: &Context<'_>, known: &[&Host], port: u16) -> Finding 
         cx.hosts().filter(|host| known.iter().any(|each| each.id == host.id) || (needs_port(host) && blocks(host)));
     let node = some_of(hosts.clone().map(|host| &host.name));
     let unblock = |host: &Host| format!("unblock {} {port}", host.name);
-    // After `unblock`, the next `ufw` command would close the port again.
     let open = |host: &Host| {
         let rule = cx.ufw.iter().find(|(id, closed, _)| (*id, *closed) == (host.id, port));
         rule.and_then(|(.., rule)| cx.on(host, &format!("sudo ufw {rule}"))).unwrap_or_else(|| unblock(host))

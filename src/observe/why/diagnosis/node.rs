@@ -184,7 +184,7 @@ fn not_started(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let Some(NotStarted::Failed(error)) = &host.not_started else { return None };
     // A restart helps only once the cause is gone.
     if let Some(cause) =
-        disk_full(cx, host).or_else(|| membership::removed(cx, host)).or_else(|| promotion_blocked(cx, host))
+        log_full(cx, host).or_else(|| membership::removed(cx, host)).or_else(|| promotion_blocked(cx, host))
     {
         return Some(cause.quote(t!(evidence_status), [error]));
     }
@@ -250,8 +250,17 @@ fn reconnecting(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     quorum::reconnecting(cx, Some(host.id)).filter(|_| is_cut_off)
 }
 
-pub(super) fn disk_full(_: &Context<'_>, host: &Host) -> Option<Finding> {
-    let cause = if host.manages() {
+/// Whether a full disk keeps this host from being a manager. A promoted node has no preallocated log yet.
+fn lacks_log_space(cx: &Context<'_>, host: &Host) -> bool {
+    host.manages() && (host.is_log_full(&cx.world.env.rules) || (host.disk.full && host.disk.raft.is_none()))
+}
+
+pub(super) fn log_full(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+    if lacks_log_space(cx, host) { disk_full(cx, host) } else { None }
+}
+
+pub(super) fn disk_full(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+    let cause = if lacks_log_space(cx, host) {
         t!(cause_disk_full_manager, node = host.name)
     } else {
         t!(cause_disk_full, node = host.name)
@@ -260,9 +269,20 @@ pub(super) fn disk_full(_: &Context<'_>, host: &Host) -> Option<Finding> {
 }
 
 fn slow_disk(_: &Context<'_>, host: &Host) -> Option<Finding> {
-    let cause = t!(cause_slow_disk, node = host.name, latency = host.disk.latency);
-    let applies = host.manages() && host.disk.latency >= SLOW_DISK;
-    applies.then(|| Finding::warning(cause).run(format!("disk {} ok", host.name)))
+    let mut finding = slow_creation(host)?;
+    if host.manages() {
+        finding.cause = t!(cause_slow_disk, node = host.name, latency = host.disk.latency);
+    }
+    Some(finding)
+}
+
+/// A slow disk delays the host's new containers.
+pub(super) fn slow_creation(host: &Host) -> Option<Finding> {
+    if host.disk.latency < SLOW_DISK {
+        return None;
+    }
+    let cause = t!(cause_slow_creation, node = host.name, latency = host.disk.latency);
+    Some(Finding::warning(cause).run(format!("disk {} ok", host.name)))
 }
 
 fn blocked_port(cx: &Context<'_>, host: &Host) -> Option<Finding> {

@@ -61,7 +61,7 @@ fn absence(cx: &Context<'_>, member: RaftMember<'_>, members: &[RaftMember<'_>])
     };
     // `reconnecting` reports the members that only wait for TCP.
     let own = node::out_of_contact(cx, host).filter(|finding| message_id(&finding.cause) != "cause_tcp_backoff");
-    let own = own.or_else(|| node::disk_full(cx, host).filter(|_| !member.is_up()));
+    let own = own.or_else(|| node::log_full(cx, host).filter(|_| !member.is_up()));
     own.map(|finding| Finding { lead: None, ..finding }).or_else(|| link().filter(|_| cx.quorum.is_lost()))
 }
 

@@ -28,7 +28,7 @@ const RULES: &[(&str, Rule)] = &[
     ("Docker daemon", host_or_quorum),
     ("docker API", host_or_quorum),
     ("powered off", host_or_quorum),
-    ("no space left", host_or_quorum),
+    ("no space left", no_space),
     ("participating as a manager", |cx, _| listed(cx, t!(cause_manager_leaving), "node")),
     ("must be demoted to worker", remove_manager),
     ("is not down and can't be removed", |cx, _| listed(cx, t!(cause_node_not_down), "node")),
@@ -145,9 +145,13 @@ fn wrong_token(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     (command.docker == "swarm join").then(|| Finding::error(t!(cause_wrong_token)).run(next))
 }
 
+fn no_space(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
+    node::disk_full(cx, host(cx, command)).or_else(|| host_or_quorum(cx, command))
+}
+
 fn host_or_quorum(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     let host = host(cx, command);
-    let own = node::stopped(cx, host).or_else(|| node::disk_full(cx, host));
+    let own = node::stopped(cx, host).or_else(|| node::log_full(cx, host));
     let is_swarm_command = !matches!(command.docker, "exec" | "pull" | "push" | "login" | "build");
     let locked = || node::out_of_contact(cx, host).filter(|_| host.not_started.is_some());
     let swarm = || {

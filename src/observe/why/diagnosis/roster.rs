@@ -34,7 +34,7 @@ impl Roster {
                 roster.absent.insert(host.name.clone());
             } else if node::reported_down(cx, host).is_some() {
                 roster.absent.insert(host.name.clone());
-                roster.is_settling |= !host.disk.full;
+                roster.is_settling |= node::log_full(cx, host).is_none();
             } else if cx.node_of(host).is_some() {
                 roster.ready.insert(host.name.clone());
             }

@@ -240,7 +240,12 @@ fn waiting(cx: &Context<'_>, service: &Service, task: &Task) -> Option<Finding> 
         let finding = exit::with_probe(Finding::warning(cause).harms(Level::Changing), container);
         return Some(finding.advise(t!(next_wait)).run(format!("wait {}", health.check().interval)));
     }
-    let note = pending::waiting_note(&cx.history, &view)?;
     let lead = t!(cause_task_not_running_yet, task = name);
+    if task.status.state == TaskState::Preparing
+        && let Some(finding) = cx.host_of(task).and_then(node::slow_creation)
+    {
+        return Some(finding.after(lead));
+    }
+    let note = pending::waiting_note(&cx.history, &view)?;
     Some(Finding::note(note).after(lead).run(cx.list_tasks(service)))
 }

@@ -181,7 +181,7 @@ pub(super) fn accepts_writes(cx: &Context<'_>) -> bool {
         let has_stable_link = cx.world.env.net.quality(leader.id, host.id) < Quality::Unstable;
         has_stable_link
             && !cx.world.has_raft_backlog(leader.id, host.id)
-            && !host.disk.full
+            && !host.is_log_full(&cx.world.env.rules)
             && host.disk.latency < SLOW_DISK
             && term(host) <= term(leader)
     };

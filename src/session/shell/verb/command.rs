@@ -15,6 +15,8 @@ pub(crate) enum LabCommand {
     Links(Vec<Vec<String>>, LinkChange),
     /// `clock HOST ok`.
     ClockOk(String),
+    /// `disk HOST exhausted`.
+    DiskExhausted(String),
     HealAll,
     /// `open` or `load` with options that [`Verb`] lacks.
     Request(Verb, RequestOptions),
@@ -61,7 +63,7 @@ impl LabCommand {
             },
             Self::Each(verbs) => verbs.iter().flat_map(|(verb, _)| verb.hosts()).collect(),
             Self::Links(groups, _) => groups.iter().flatten().map(String::as_str).collect(),
-            Self::Ssh(host) | Self::ClockOk(host) => vec![host],
+            Self::Ssh(host) | Self::ClockOk(host) | Self::DiskExhausted(host) => vec![host],
             Self::Background(_)
             | Self::HealAll
             | Self::Scheduling(_)
@@ -80,7 +82,7 @@ impl LabCommand {
     pub(crate) fn is_read_only(&self) -> bool {
         match self {
             Self::Verb(verb) => verb.is_read_only(),
-            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::HealAll => false,
+            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::DiskExhausted(_) | Self::HealAll => false,
             Self::Export { .. } => true,
             Self::Request(..) | Self::Ssh(_) | Self::Autoscale(AutoscaleCommand::List | AutoscaleCommand::Show(_)) => {
                 true
@@ -98,7 +100,7 @@ impl LabCommand {
                 Verb::Put { .. } | Verb::Backup { .. } | Verb::Restore { .. } | Verb::Image { .. } | Verb::Policy(_),
             ) => false,
             Self::Verb(verb) => !verb.is_read_only(),
-            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::HealAll => true,
+            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::DiskExhausted(_) | Self::HealAll => true,
             Self::Request(..) | Self::Ssh(_) | Self::Export { .. } | Self::Background(_) => false,
             Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => false,
         }
@@ -114,7 +116,7 @@ impl LabCommand {
             Self::Request(..) | Self::Ssh(_) | Self::Export { .. } => false,
             Self::Background(command) => !matches!(command, BackgroundCommand::List),
             Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => true,
-            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::HealAll => true,
+            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::DiskExhausted(_) | Self::HealAll => true,
         }
     }
 }

@@ -70,7 +70,7 @@ static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
             t!(help_clock),
             "clock w1 +30s",
         ),
-        doc("disk", &["HOST full", "HOST slow=DURATION", "HOST ok"], t!(help_disk), "disk m1 slow=200ms"),
+        doc("disk", &["HOST full|exhausted", "HOST slow=DURATION", "HOST ok"], t!(help_disk), "disk m1 slow=200ms"),
         doc("backup", &["HOST as NAME"], t!(help_backup), "backup m1 as monday"),
         doc("restore", &["HOST from NAME"], t!(help_restore), "restore m1 from monday"),
         doc(
@@ -247,6 +247,7 @@ fn details(verb: &str) -> Option<Text> {
         "kill" => Text::join([t!(help_kill_details), t!(help_several, verb), t!(help_leader)], " "),
         "partition" => t!(help_partition_details),
         "boot" => t!(help_several, verb),
+        "disk" => t!(help_disk_details),
         "link" => t!(help_link_details),
         "heal" => t!(help_heal_details),
         "clock" => t!(help_clock_details),

@@ -210,6 +210,7 @@ impl<'a> Reader<'a> {
             "kill" if self.peek().is_some_and(|name| name.starts_with('%')) => self.stop_loads()?,
             "link" => self.link()?,
             "clock" => self.clock()?,
+            "disk" => self.disk()?,
             "heal" if self.peek() == Some("all") && self.args.len() == 2 => {
                 self.take();
                 LabCommand::HealAll
@@ -219,6 +220,19 @@ impl<'a> Reader<'a> {
             _ => LabCommand::Verb(self.body()?),
         };
         self.finish(command)
+    }
+
+    fn disk(&mut self) -> ParseResult<LabCommand> {
+        let host = self.host()?;
+        let arg = self.require("`full`, `exhausted`, `slow=DURATION` or `ok`")?;
+        let state = match (arg.text.as_str(), arg.text.strip_prefix("slow=")) {
+            ("full", _) => DiskState::Full,
+            ("exhausted", _) => return Ok(LabCommand::DiskExhausted(host)),
+            ("ok", _) => DiskState::Ok,
+            (_, Some(text)) => DiskState::Slow(self.duration(text, arg.span, true)?),
+            _ => return Err(self.error(arg.span, format!("unknown disk state `{}`", arg.text))),
+        };
+        Ok(LabCommand::Verb(Verb::Disk { host, state }))
     }
 
     fn save(&mut self) -> ParseResult<LabCommand> {
@@ -301,17 +315,6 @@ impl<'a> Reader<'a> {
                 let host = self.take().map(|arg| self.host_name(&arg)).transpose()?;
                 let port = self.take().map(|arg| self.port(&arg)).transpose()?;
                 Verb::Unblock { host, port }
-            }
-            "disk" => {
-                let host = self.host()?;
-                let arg = self.require("`full`, `slow=DURATION` or `ok`")?;
-                let state = match (arg.text.as_str(), arg.text.strip_prefix("slow=")) {
-                    ("full", _) => DiskState::Full,
-                    ("ok", _) => DiskState::Ok,
-                    (_, Some(text)) => DiskState::Slow(self.duration(text, arg.span, true)?),
-                    _ => return Err(self.error(arg.span, format!("unknown disk state `{}`", arg.text))),
-                };
-                Verb::Disk { host, state }
             }
             "backup" => Verb::Backup { host: self.host()?, name: self.named("as")? },
             "restore" => Verb::Restore { host: self.host()?, name: self.named("from")? },

@@ -6,12 +6,14 @@
 //!
 //! Source: control-plane.md §2.1 (table of images that cannot be pulled); recordings docker-29/01 and 04.
 
+use super::disk::DiskWrite;
 use super::{CREATE_TIME, Duration, Engine, EngineContext, EngineOutbox, EngineTimer};
 use crate::engine::Time;
 use crate::swarm::agent::Outcome;
 use crate::swarm::api::{ApiError, Response};
 use crate::swarm::client::ClientId;
 use crate::swarm::daemon::bridge::POOL_OVERLAPS;
+use crate::swarm::daemon::image::local::Image;
 use crate::swarm::daemon::image::{ImageNames, canonical, without_digest};
 use crate::swarm::daemon::registry::{PullError, PullFailure, Requester, domain, layers, layers_of};
 use crate::swarm::object::{Task, TaskKey};
@@ -64,13 +66,8 @@ impl Engine {
         let image = &*task.spec.image;
         let (is_local, pinned) = (self.has_image(image), image.contains('@'));
         let exact = pinned && self.custom_image(image).is_some();
-        if cx.disk_full {
-            let failed_operation = match is_local {
-                true => "mkdir /var/lib/docker/containers",
-                false => "write /var/lib/containerd/io.containerd.content.v1.content/ingest",
-            };
-            let err = format!("{failed_operation}: no space left on device");
-            out.outcomes.push((task.key, operation, Outcome::Refused(err.into())));
+        if let Err(error) = self.check_space(DiskWrite::Task { has_image: is_local }, cx.disk_full) {
+            out.outcomes.push((task.key, operation, Outcome::Refused(error.message.into())));
             return;
         }
         if is_local && (exact || !cx.registry.is_mutable(image, cx.catalogue)) {
@@ -113,7 +110,7 @@ impl Engine {
             return Ok(completes_at);
         }
         let download = match registry.expected(reference) {
-            Some(image) if self.custom_images.values().any(|stored| stored.id() == image.id()) => LOOKUP_TIME,
+            Some(image) if self.has_layers_of(image) => LOOKUP_TIME,
             Some(image) => image.behaviour.pull,
             None if hosted => LOOKUP_TIME,
             None => cx.catalogue.behaviour(reference).pull,
@@ -121,6 +118,24 @@ impl Engine {
         let completes_at = cx.now + download + if hosted { Duration::ZERO } else { registry.delay() };
         self.pulls.insert(name, Pull { completes_at, outages: registry.outages(cx.host) });
         Ok(completes_at)
+    }
+
+    fn has_layers_of(&self, image: &Image) -> bool {
+        self.custom_images.values().any(|stored| stored.id() == image.id())
+    }
+
+    /// Abandons a pull whose layers do not fit on the disk. An image that is up to date needs no space.
+    fn check_pull_space(&mut self, reference: &str, cx: &EngineContext<'_>) -> Result<(), ApiError> {
+        let Err(error) = self.check_space(DiskWrite::Download, cx.disk_full) else { return Ok(()) };
+        let is_stored = match cx.registry.expected(reference) {
+            Some(image) => self.has_layers_of(image),
+            None => self.has_image(reference),
+        };
+        if is_stored {
+            return Ok(());
+        }
+        self.pulls.remove(&canonical(reference));
+        Err(error)
     }
 
     /// Stores the image, unless there was a registry outage during the pull.
@@ -150,6 +165,9 @@ impl Engine {
             return;
         }
         let (_, task) = self.preparing.remove(&task).expect("looked up just now");
+        if let Err(error) = self.check_pull_space(&task.spec.image, cx) {
+            return out.outcomes.push((task.key, operation, Outcome::Refused(error.message.into())));
+        }
         match self.end_pull(&task.spec.image, agent_requester(&task, cx), cx) {
             Ok(()) => self.create_after(task, operation, Duration::ZERO, cx, out),
             Err(error) => self.pull_failed(task, operation, error, cx, out),
@@ -189,7 +207,8 @@ impl Engine {
     ) {
         let key = cx.seed.key("container.create", &task.id.0);
         let jitter = Duration::from_nanos(key.below(u64::from(operation), CREATE_TIME.as_nanos() as u64) as i64);
-        out.alarms.push((cx.now + after + CREATE_TIME + jitter, EngineTimer::Prepared(task.key, operation)));
+        let starts = cx.now + after + CREATE_TIME + jitter;
+        self.schedule_creation(EngineTimer::Prepared(task.key, operation), starts, cx.now, out);
         self.preparing.insert(task.key, (operation, task));
     }
 
@@ -238,6 +257,9 @@ impl Engine {
 
     pub(super) fn on_client_pull_timer(&mut self, number: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some((client, request, reference, requested)) = self.client_pulls.remove(&number) else { return };
+        if let Err(error) = self.check_pull_space(&requested, cx) {
+            return out.answers.push((client, request, Err(error)));
+        }
         let existing = self.images.get(&reference).copied();
         let previous_id = self.has_image(&requested).then(|| self.image_id(&requested));
         // An image that is present only under another reference form counts as newer.

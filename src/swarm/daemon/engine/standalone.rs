@@ -3,6 +3,7 @@
 //! Source: moby `daemon/monitor.go` (restart manager: the delay starts at 100 ms, doubles up to one minute, and resets
 //! after a run of 10 s); cli.md §5.8.
 
+use super::disk::DiskWrite;
 use super::{CREATE_TIME, Container, ContainerState, Engine, EngineContext, EngineOutbox, EngineTimer, events};
 use crate::engine::Duration;
 use crate::swarm::agent::Outcome;
@@ -46,12 +47,15 @@ impl Engine {
         let creation = self.next_number();
         let key = cx.seed.key("container.create.own", &container.id.0);
         let jitter = Duration::from_nanos(key.below(0, CREATE_TIME.as_nanos() as u64) as i64);
-        out.alarms.push((cx.now + (CREATE_TIME + jitter) / 4, EngineTimer::Made(creation)));
+        self.schedule_creation(EngineTimer::Made(creation), cx.now + (CREATE_TIME + jitter) / 4, cx.now, out);
         self.creating.insert(creation, (client, number, Box::new(container)));
     }
 
     pub(super) fn finish_create(&mut self, number: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some((client, request, container)) = self.creating.remove(&number) else { return };
+        if let Err(error) = self.check_space(DiskWrite::Container, cx.disk_full) {
+            return out.answers.push((client, request, Err(error)));
+        }
         let id = container.id;
         self.register(*container, cx, out);
         out.answers.push((client, request, Ok(Response::ContainerCreated { id: id.text(), warnings: Vec::new() })));

@@ -1,7 +1,7 @@
 //! The invariant that ties the reported quorum to elections: a stable cluster has a leader exactly if it has a quorum.
 
 use crate::engine::Time;
-use crate::net::{Boot, Quality};
+use crate::net::Boot;
 use crate::raft::{MemberId, Role};
 use crate::swarm::world::World;
 use crate::swarm::world::quorum::{Quorum, RaftMember};
@@ -43,7 +43,8 @@ impl World {
         let leader =
             up.iter().find(|member| member.manager().is_some_and(|manager| manager.raft.role() == Role::Leader));
         let detail = match (leader, reported.is_available()) {
-            (Some(leader), false) if !self.hears_over_bad_link(leader, &up) => {
+            // As on Docker, replies that come too late for any write still keep a leader in office.
+            (Some(leader), false) if up.iter().all(|member| self.distant_leader(member.host).is_none()) => {
                 format!("{} remains the leader", leader.host.name)
             }
             (None, true) if self.can_hold_election(&up) => "no leader is elected".to_owned(),
@@ -65,20 +66,14 @@ impl World {
         }
     }
 
-    /// Whether a link that is too bad to count for the quorum may still carry enough replies to keep the leader in office.
-    fn hears_over_bad_link(&self, leader: &RaftMember<'_>, up: &[RaftMember<'_>]) -> bool {
-        let mut links = up.iter().map(|member| self.env.net.quality(leader.host.id, member.host.id));
-        links.any(|link| !link.carries_raft() && link != Quality::Dead)
-    }
-
     /// Whether these members must elect a leader if they form a majority. Raft guarantees no progress with partial
     /// connectivity, slow links or disks, failing TLS handshakes, or members that disagree on the configuration.
     fn can_hold_election(&self, up: &[RaftMember<'_>]) -> bool {
-        let (net, fast) = (&self.env.net, self.env.settings.tick / 10);
+        let net = &self.env.net;
         let healthy = |member: &RaftMember<'_>| {
             let host = member.host;
             let is_intact = !net.interface(host.id).is_faulty() && !self.env.checks.raft.was_replaced(member.id);
-            is_intact && host.refused_by.is_empty() && !host.disk.full && host.disk.latency <= fast
+            is_intact && host.refused_by.is_empty() && self.writes_log_promptly(host)
         };
         let agree = |a: &RaftMember<'_>, b: &RaftMember<'_>| {
             self.raft_connected(a.host.id, b.host.id)

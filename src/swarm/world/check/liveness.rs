@@ -70,7 +70,11 @@ impl World {
 
     fn is_healthy(&self, host: &Host) -> bool {
         let runs = host.daemon == DaemonState::Running && !host.is_paused() && host.not_started.is_none();
-        runs && !host.disk.full && host.disk.latency <= self.env.settings.tick / 10 && host.clock.is_right()
+        runs && self.writes_log_promptly(host) && host.clock.is_right()
+    }
+
+    pub(super) fn writes_log_promptly(&self, host: &Host) -> bool {
+        !host.is_log_full(&self.env.rules) && host.disk.latency <= self.env.settings.tick / 10
     }
 
     /// Whether the node is Ready, and nothing is wrong with its host or with the links to the leader.

@@ -4,6 +4,7 @@
 
 use crate::engine::{Duration, Time};
 use crate::swarm::invariants::QUIET_PERIOD;
+use crate::swarm::rules::Rules;
 use crate::swarm::world::World;
 
 /// Base number of events between two checks.
@@ -64,7 +65,7 @@ impl World {
     fn check_cluster(&mut self) {
         self.env.check_schedule.next_cluster_check = self.now() + TIME_PER_HOST * self.hosts.len() as i64;
         // Stored work must replay to its end, although the links of its model could hold up progress.
-        if self.env.net.has_earlier_model() && self.env.net.depends_on_model() {
+        if self.env.rules != Rules::CURRENT && self.env.net.depends_on_model() {
             return;
         }
         self.check_views();

@@ -16,7 +16,7 @@ use crate::swarm::world::{Env, Host};
 use std::sync::Arc;
 
 /// Timeout of a request to the leader.
-const CALL_TIMEOUT: Duration = Duration::from_secs(20);
+pub(in crate::swarm::world) const CALL_TIMEOUT: Duration = Duration::from_secs(20);
 /// Interval at which a call checks for a leader.
 const LEADER_POLL_INTERVAL: Duration = Duration::from_secs(1);
 

@@ -67,9 +67,9 @@ impl Host {
             // If the first start fails, no state is kept.
             return self.forget_swarm(env);
         }
-        // A real manager becomes ready on a full disk, because its log is preallocated. The model fails it sooner.
-        let would_be_ready = self.disk.full && self.disk.raft.is_some();
-        if self.run.ready || would_be_ready || self.run.restarted || !env.rules.failures_persist {
+        // A manager whose log has run out returns once space is freed. The model lets its daemon start meanwhile.
+        let awaits_space = self.is_log_full(&env.rules) && self.disk.raft.is_some();
+        if self.run.ready || awaits_space || self.run.restarted || !env.rules.failures_persist {
             let failure = SwarmFailure::after(self.broken.as_ref(), error);
             env.kernel.schedule_in(self.clock.timer(failure.restart_delay()), Event::SwarmUp(self.id, self.boot));
             self.broken = Some(failure);

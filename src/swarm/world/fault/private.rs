@@ -17,6 +17,14 @@ use std::sync::Arc;
 pub(crate) enum PrivateFault {
     /// Reconfigures a host's interface.
     Interface(HostId, Interface),
+    /// Fills a disk, including the space that the Raft log has preallocated.
+    DiskExhausted(HostId),
+    /// A host's own firewall closes or opens a port.
+    Firewall {
+        host: HostId,
+        port: u16,
+        is_closed: bool,
+    },
     Policy(Strategy),
     Rebalancer(Rebalancing),
     Queue(QueueOrder),
@@ -57,6 +65,8 @@ impl PrivateFault {
     pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::Interface(..) => "interface",
+            Self::DiskExhausted(_) => "disk_exhausted",
+            Self::Firewall { .. } => "firewall",
             Self::Policy(_) => "policy",
             Self::Rebalancer(_) => "rebalance",
             Self::Queue(_) => "queue",
@@ -67,9 +77,9 @@ impl PrivateFault {
     pub(crate) fn role(&self) -> FaultRole {
         match self {
             Self::Interface(_, new) if new.unplugged || new.unreachable_address().is_some() => FaultRole::Failure,
-            Self::Interface(..) => FaultRole::Repair,
+            Self::Interface(..) | Self::Firewall { is_closed: false, .. } => FaultRole::Repair,
             Self::Policy(_) | Self::Rebalancer(_) | Self::Queue(_) => FaultRole::Setting,
-            Self::Outage => FaultRole::Failure,
+            Self::DiskExhausted(_) | Self::Firewall { is_closed: true, .. } | Self::Outage => FaultRole::Failure,
         }
     }
 }
@@ -91,6 +101,8 @@ impl World {
             AnyFault::Released(fault) => self.check_fault(fault),
             AnyFault::Private(
                 PrivateFault::Interface(..)
+                | PrivateFault::DiskExhausted(_)
+                | PrivateFault::Firewall { .. }
                 | PrivateFault::Policy(_)
                 | PrivateFault::Rebalancer(_)
                 | PrivateFault::Queue(_)
@@ -100,6 +112,35 @@ impl World {
     }
 
     pub(super) fn inject_checked(&mut self, fault: AnyFault, text: &str) {
+        self.record_and_apply(fault, text);
+        self.gossip_connectivity_changed();
+        self.env.changes.all();
+    }
+
+    /// Injects the faults of one `link` command that was typed on `host`. They need no check, and the gossip model
+    /// sees only their joint result.
+    pub(crate) fn inject_links(&mut self, faults: Vec<Fault>, host: HostId, text: &str) {
+        for fault in faults {
+            self.record_and_apply(fault.into(), text);
+            self.env.remark_command(self.env.kernel.current(), host, text.into());
+        }
+        self.gossip_connectivity_changed();
+        self.env.changes.all();
+    }
+
+    /// Whether this run has had a bad link or disk, a firewall or a user's score, which model 1.10 treated differently.
+    pub(crate) fn differs_from_model_1_10(&self) -> bool {
+        let has_corrected_fault = self.env.injections().any(|(_, _, fault)| {
+            matches!(
+                fault,
+                AnyFault::Released(Fault::Disk { .. } | Fault::DiskFull(_))
+                    | AnyFault::Private(PrivateFault::Firewall { .. } | PrivateFault::Policy(Strategy::Custom { .. }))
+            )
+        });
+        has_corrected_fault || self.env.net.depends_on_model()
+    }
+
+    fn record_and_apply(&mut self, fault: AnyFault, text: &str) {
         let released = match &fault {
             AnyFault::Released(fault) => {
                 self.wake_for(Some(fault));
@@ -122,11 +163,9 @@ impl World {
             AnyFault::Released(fault) => self.apply(fault),
             AnyFault::Private(fault) => self.apply_private(fault),
         }
-        self.gossip_connectivity_changed();
-        self.env.changes.all();
     }
 
-    /// What the public trace of an earlier release holds for this fault. A new fault has `None`, and appears there as a note.
+    /// The released fault that stands for this one in the public trace. Without one, it appears there as a note.
     fn released_record(&self, fault: &PrivateFault) -> Option<Fault> {
         match fault {
             PrivateFault::Interface(host, new) => {
@@ -141,6 +180,9 @@ impl World {
             }
             PrivateFault::Policy(strategy) => Some(Fault::Policy(strategy.released_policy())),
             PrivateFault::Queue(_) | PrivateFault::Rebalancer(_) => Some(Fault::Policy(self.env.policy)),
+            PrivateFault::DiskExhausted(host) => Some(Fault::DiskFull(*host)),
+            &PrivateFault::Firewall { host, port, is_closed: true } => Some(Fault::Block { host, port }),
+            &PrivateFault::Firewall { host, port, is_closed: false } => Some(Fault::UnblockPort { host, port }),
             PrivateFault::Outage => None,
         }
     }
@@ -151,6 +193,12 @@ impl World {
                 let (host, env) = self.host_mut(host);
                 host.set_interface(new, env);
             }
+            PrivateFault::DiskExhausted(host) => {
+                let (host, env) = self.host_mut(host);
+                host.fill_disk(env);
+                host.log_exhausted = true;
+            }
+            PrivateFault::Firewall { host, port, is_closed } => self.env.net.set_firewall(host, port, is_closed),
             PrivateFault::Policy(strategy) => self.set_strategy(strategy),
             PrivateFault::Rebalancer(rebalancing) => self.set_rebalancing(rebalancing),
             PrivateFault::Queue(order) => self.set_queue_order(order),

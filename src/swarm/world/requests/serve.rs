@@ -6,7 +6,7 @@
 use super::{MAX_CALL_DEPTH, OpenRequest, Stage, processing_time, responds_alone};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
-use crate::net::{EPHEMERAL, HostId, HostState, RETRANSMISSION_LIMIT, next_retransmission};
+use crate::net::{EPHEMERAL, HostId, HostState, RETRANSMISSION_LIMIT};
 use crate::swarm::cpu::{Server, ServiceTimes};
 use crate::swarm::daemon::engine::access_log::has_access_log;
 use crate::swarm::network::connection::{ConnectStep, HttpPage, Outcome};
@@ -196,19 +196,26 @@ impl World {
         // A host that is off has forgotten the connection.
         let is_forgotten = [at.host, via].into_iter().any(|host| self.env.net.host(host) == HostState::Off);
         let retry = (!is_forgotten).then_some(Stage::Resending { endpoint: at, page, return_latency, since });
-        self.on_segment_lost(number, retry, since, hop);
+        self.on_segment_lost(number, retry, since, return_latency * 2, hop);
     }
 
     /// Handles the loss at `hop` of a segment that was first sent at `since`. The request waits in the stage `retry`
     /// for the next retransmission, or else until TCP gives up.
-    pub(super) fn on_segment_lost(&mut self, number: u64, retry: Option<Stage>, since: Time, hop: Step) {
+    pub(super) fn on_segment_lost(
+        &mut self,
+        number: u64,
+        retry: Option<Stage>,
+        since: Time,
+        round_trip: Duration,
+        hop: Step,
+    ) {
         let now = self.now();
         if now == since
             && let Some(open) = self.env.asking.open.get_mut(&number)
         {
             open.connection.record_step(hop);
         }
-        let next = next_retransmission(since, now);
+        let next = self.env.net.next_retransmission(since, now, round_trip);
         let last = since + RETRANSMISSION_LIMIT;
         match retry {
             Some(stage) if next < last => self.env.wait_in_stage(number, next, stage),

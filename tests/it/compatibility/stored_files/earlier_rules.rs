@@ -85,6 +85,27 @@ fn attempts_of_71a8730_keep_their_grades_only_with_the_rules_of_their_model() {
 
 #[test]
 #[ignore = "slow"]
+fn attempts_of_95e1152_keep_their_grades_only_with_the_rules_of_their_model() {
+    assert_grades_need_rules("95e1152", "1.10");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_lab_keeps_what_it_made_on_a_full_disk_and_goes_on_with_the_current_rules() {
+    let sandbox = attempts("95e1152", "labs");
+    for kind in ["volume", "container"] {
+        let typed = format!(
+            "ssh w1 docker {kind} inspect data > /dev/null; echo old=$?\nssh w1 docker volume create new; echo new=$?\nsave {kind}.rec\n"
+        );
+        for file in [format!("lab-{kind}.rec"), format!("{kind}.rec")] {
+            let output = sandbox.run(&format!("play {file} --plain"), &typed).stdout;
+            assert!(output.contains("old=0") && output.contains("new=1") && !output.contains("new=0"), "{output}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_setup_that_needs_the_earlier_links_keeps_its_grade_through_a_second_sitting() {
     let sandbox = attempts("71a8730", "setup");
     assert_eq!(grade(&sandbox, "slow-setup"), "passed,10,10");

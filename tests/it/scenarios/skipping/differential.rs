@@ -93,7 +93,7 @@ fn chaos_runs_the_same() {
         every = "45s"
         lasts = "15s"
         at_most = 2
-        faults = ["kill", "kill daemon", "stop daemon", "pause", "partition", "cut", "link", "disk", "disk full",
+        faults = ["kill", "kill daemon", "stop daemon", "pause", "partition", "cut", "link", "disk", "disk full", "disk exhausted",
                   "flap", "crash", "clock", "block"]
         [[step]]
         at = "0s"
@@ -138,7 +138,7 @@ const COMMANDS: [&str; 24] = [
     "block A 2377; wait 20s; unblock A",
     "clock A drift=5000ppm; wait 30s; clock A drift=0ppm",
     "clock A +10m",
-    "disk A full; docker service scale --detach web=2; wait 5s; disk A ok",
+    "disk A exhausted; docker service scale --detach web=2; wait 5s; disk A ok",
     "wait until time > 500.05 for up to 1m; date +%s.%N",
 ];
 

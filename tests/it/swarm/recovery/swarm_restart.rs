@@ -3,7 +3,7 @@
 use swarmlab::Lab;
 
 /// Stops swarm mode on m3 with a failed Raft write. It restarts a few seconds later.
-const FAIL_M3: &str = "disk m3 full; docker node update --label-add a=b w1; wait 3s; disk m3 ok";
+const FAIL_M3: &str = "disk m3 exhausted; docker node update --label-add a=b w1; wait 3s; disk m3 ok";
 
 const ON_M3: &str = "-d --constraint node.hostname==m3";
 
@@ -75,14 +75,16 @@ fn a_stopped_container_on_an_overlay_network_stays_stopped() {
 
 #[test]
 fn a_starting_daemon_serves_its_api_when_swarm_mode_fails() {
-    let mut lab = lab_after("kill m3 daemon; docker node update --label-add a=b w1; disk m3 full; boot m3; wait 30s");
+    let mut lab =
+        lab_after("kill m3 daemon; docker node update --label-add a=b w1; disk m3 exhausted; boot m3; wait 30s");
     lab.set_timeout("5s").unwrap();
     assert_eq!(lab.run("ssh m3 docker ps -q").unwrap(), "");
 }
 
 #[test]
 fn a_manager_that_started_on_a_full_disk_recovers_when_there_is_space() {
-    let mut lab = lab_after("kill m3 daemon; docker node update --label-add a=b w1; disk m3 full; boot m3; wait 30s");
+    let mut lab =
+        lab_after("kill m3 daemon; docker node update --label-add a=b w1; disk m3 exhausted; boot m3; wait 30s");
     lab.run("disk m3 ok").unwrap();
     lab.eventually(r#"nodes["m3"].status == "ready" && nodes["m3"].reachability == "reachable""#, "1m").unwrap();
 }
