@@ -34,7 +34,7 @@ fn a_project_continues_with_its_own_folder_only() {
     assert_answers(&sandbox, "play shell/project.rec --plain", "", "project");
     super::release_71a8730::make_project(&sandbox, "2");
     let play = "play shell/project.rec --plain --record shell/project.rec";
-    let output = sandbox.ok(&format!("{play} --share project"), "echo = $(cat notes.txt both.txt)\n");
+    let output = sandbox.ok(&format!("{play} --share project"), "echo = $(cat notes.txt) $(cat both.txt)\n");
     assert!(output.contains("= edited disk-2"), "{output}");
     assert!(!sandbox.read("shell/project.rec").contains("UNREAD-DUMMY"));
     sandbox.write("other/unrelated.txt", "text");
