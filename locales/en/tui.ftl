@@ -49,6 +49,7 @@ ui_event_title = Event { $number }
 ui_entry_title = Log entry { $number }
 ui_request_title = Request { $number }
 ui_no_input_in_past = interactive input is unavailable while viewing the past
+ui_block_unfinished = Nothing has run yet. Line { $line }: { $error }
 ui_queued = Queued ({ $count }): { $commands }
 footer_end_input = exit
 ui_waits_for_editor = `{ $command }` will be at the prompt when you close the editor.

@@ -41,6 +41,7 @@ ui_event_title = Событие { $number }
 ui_entry_title = Запись журнала { $number }
 ui_request_title = Запрос { $number }
 ui_no_input_in_past = при просмотре прошлого интерактивный ввод недоступен
+ui_block_unfinished = Пока ничего не выполнено. Строка { $line }: { $error }
 ui_queued = В очереди ({ $count }): { $commands }
 footer_end_input = выйти
 ui_waits_for_editor = `{ $command }` появится в командной строке, когда вы закроете редактор.

@@ -3,11 +3,13 @@
 //! A command leaves the queue by running, or with a notice that names it.
 
 use super::{Lab, TerminalAction};
+use crate::i18n::t;
 use crate::lesson::Phase;
 use crate::session::is_known_line;
 use crate::session::keyboard::{END_OF_INPUT, EndOfInput, is_fault_line, is_switch_line};
 use crate::session::mistakes::not_run;
-use crate::session::shell::steps;
+use crate::session::shell::{check_syntax, steps};
+use crate::shell::line_and_column;
 use crate::tui::keymap::Action;
 use crate::tui::pane::popup::Popup;
 
@@ -74,6 +76,16 @@ impl Lab {
         }
         self.run_queue();
         if self.has_quit { TerminalAction::Quit } else { TerminalAction::Nothing }
+    }
+
+    /// Says what a block of several commands is waiting for. A stray apostrophe would otherwise hold up all of them.
+    pub(super) fn explain_unfinished(&mut self, text: &str) {
+        if let Err(error) = check_syntax(text)
+            && steps(text).len() > 1
+        {
+            let (line, _) = line_and_column(text, error.span.start);
+            self.say(self.labels.render(&t!(ui_block_unfinished, line, error = error.message)));
+        }
     }
 
     /// Handles a lone line that need not wait: a fault, a word for the lesson, or an empty line.

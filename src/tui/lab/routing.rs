@@ -280,6 +280,7 @@ impl Lab {
         match request {
             console::Request::Enter(line) => return Some(self.submit(&line, self.key_origin)),
             console::Request::EnterChoice(line) => return Some(self.submit(&line, Origin::Menu)),
+            console::Request::Unfinished(text) => self.explain_unfinished(&text),
             console::Request::EndInput => return Some(self.end_input()),
             console::Request::Interrupt => self.interrupt(),
             console::Request::Complete(text) => self.console.complete(self.timeline.complete(self.terminal, &text)),

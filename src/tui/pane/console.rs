@@ -39,6 +39,8 @@ pub enum Request {
     Enter(String),
     /// Run this line, which was chosen from a menu.
     EnterChoice(String),
+    /// Enter only began another line, because this text has an open quote or the like.
+    Unfinished(String),
     /// Ctrl-C.
     Interrupt,
     /// Ctrl-D on an empty line.

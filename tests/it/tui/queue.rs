@@ -409,3 +409,13 @@ fn the_printed_join_command_works_at_every_width() {
         assert_eq!(ask(&user.ui.recording(), "docker node ls -q | wc -l"), "3\n", "{width}\n{}", user.ui.screen());
     }
 }
+
+#[test]
+fn a_block_with_an_open_quote_says_so_and_survives_ctrl_c() {
+    let mut user = User::new();
+    user.paste("echo one\nIt's output\necho two");
+    user.sees("Line 2");
+    assert!(!user.has_started("echo one"));
+    user.ui.press("ctrl-c up");
+    user.sees("It's output");
+}

@@ -53,7 +53,12 @@ impl Console {
         let line = &mut self.line;
         match letter {
             'c' => {
+                let text = line.text().to_owned();
                 line.clear();
+                // A block is too long to type again, so Up brings it back.
+                if text.trim_end().contains('\n') {
+                    self.remember(text.trim_end());
+                }
                 self.history_offset = 0;
                 self.choice = None;
                 return Response::Request(Request::Interrupt);
@@ -122,7 +127,7 @@ impl Console {
         if !crate::session::shell::is_complete(&text) {
             self.line.move_to(self.line.text().len());
             self.line.insert_char('\n');
-            return Response::Handled;
+            return Response::Request(Request::Unfinished(text));
         }
         self.line.clear();
         self.remember(&text);
