@@ -20,6 +20,7 @@ mod nearest;
 mod object;
 pub(crate) mod queue;
 pub mod reach;
+pub(crate) mod release;
 pub(crate) mod reservations;
 pub(crate) mod serving;
 pub(crate) mod storage;
@@ -40,7 +41,7 @@ use crate::swarm::world::load::RequestStats;
 #[doc(hidden)]
 pub use self::{FieldValue as Datum, ObjectList as Things, ObjectRef as Thing, WorldView as Observed};
 pub use fields::{Field, Kind, Object, RootDoc, documentation, roots};
-pub(crate) use fields::{LIVE, REQUESTS, USAGE};
+pub(crate) use fields::{LIVE, RELEASE, REQUESTS, USAGE};
 pub use nearest::nearest;
 pub use object::{FieldValue, ObjectList, ObjectRef};
 pub use usage::Usage;
@@ -332,6 +333,11 @@ pub trait View {
     /// The position, from 1, of the last successful command of the current lesson step that matches; 0 if none does.
     #[doc(hidden)]
     fn latest(&self, _words: &str) -> Result<usize, String> {
+        Err("no step of a lesson has begun".into())
+    }
+    /// Like `latest`, but whatever the command's result. Those that still run come after all that have ended.
+    #[doc(hidden)]
+    fn started(&self, _words: &str) -> Result<usize, String> {
         Err("no step of a lesson has begun".into())
     }
     /// Runs commands on a copy of the cluster, and passes that copy to `read`.

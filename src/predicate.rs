@@ -29,6 +29,7 @@ mod lack;
 mod leaderless;
 mod lint;
 pub(crate) mod order;
+mod outcome;
 mod parse;
 mod query;
 mod resources;
@@ -59,6 +60,7 @@ pub use lack::{Relation, UnmetCondition};
 #[cfg(test)]
 pub(crate) use lint::fixed_values;
 pub(crate) use lint::{Mistake, NameKind, TextTest};
+pub(crate) use outcome::Arrival;
 pub use syntax::{FUNCTIONS, FunctionDoc, STEP_FUNCTIONS, documentation};
 pub(crate) use watch::Quantity;
 pub use watch::Watcher;
@@ -225,6 +227,11 @@ impl Condition {
     /// The names that it expects a run to have.
     pub(crate) fn names(&self) -> Vec<(NameKind, TextTest)> {
         lint::names(&self.tree)
+    }
+
+    /// Whether it could not hold once this release had arrived.
+    pub(crate) fn expects_failure_of(&self, arrival: Arrival<'_>) -> bool {
+        outcome::expects_failure(&self.tree, arrival)
     }
 
     /// What it claims about the health of the application.

@@ -61,7 +61,10 @@ images_login_assumed = { $image } must reach its database, but its user, passwor
 cause_database_ignored = { $service } uses a new database in { $folder }, although `{ $source }` has an earlier one.
 cause_database_unmounted = { $service } has used another database since its last change. The previous one is in `{ $source }`.
 next_restore_data_folder = Restore the earlier mount point and data folder, or move the data.
-cause_update_overlaps = An update of { $service } has run two servers on one data folder, because its order is start-first. One of them failed on the lock.
+cause_update_overlaps = { $kind ->
+    [rollback] A rollback
+   *[update] An update
+} of { $service } has run two servers on one data folder, because its order is start-first. One of them failed on the lock.
 cause_data_lost = { $service } has lost its data: it started empty on { $node }, because its earlier task on { $origin } did not keep the data in a named volume on disk.
 cause_data_lost_because = { $service } has lost its data: it started empty on { $node }, because { $reason }.
 loss_persistence_off = `--save ""` turns its persistence off

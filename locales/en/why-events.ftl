@@ -2,6 +2,10 @@
 
 why_command = { $node } ran `{ $command }`
 why_repair = `{ $command }` was run
+why_firewall_rule = `ufw` on { $node } { $is_closed ->
+    [true] closed
+   *[false] opened
+} port { $port }
 why_fault = the fault `{ $command }` was injected
 why_node_joined = { $node } joined the swarm
 why_availability_set = the availability of { $node } was set to { $availability }

@@ -165,7 +165,7 @@ next_resolve_tag = Name the image again, so that its tag is resolved:
 
 ## Placement
 
-cause_pending_start_first = With start-first, the old { $task } runs until its replacement does, but it holds the { $held } that the replacement needs.
+cause_pending_start_first = With --{ $kind }-order start-first, the old { $task } runs until its replacement does, but it holds the { $held } that the replacement needs.
 cause_held_port = host-mode port
 cause_held_slot = place under the limit of replicas per node
 cause_held_resources = reserved resources
@@ -317,7 +317,7 @@ cause_unpublished_route = { $proxy } has a route only on port { $port }, which i
 next_publish_route = Publish port { $port }, or move the route to a published port.
 cause_answered = { $server } answered.
 cause_source_masked = { $service } sees the client as { $address }, because the routing mesh replaces the source address (SNAT).
-cause_stop_first_gap = Requests to { $service } failed during its update, because the update order stop-first stopped every replica before a new one had started.
+cause_stop_first_gap = Requests to { $service } failed during its { $kind }, because the { $kind } order stop-first stopped every replica before a new one had started.
 cause_own_loopback = Inside a container, localhost is that container itself, and nothing there listens on port { $port }. { $service } does, in another container.
 cause_traffic_before_ready = A task of { $service } got traffic before it listened on port { $port }. Without a health check, Swarm treats a task as ready as soon as its container starts.
 cause_ipv6_localhost = localhost resolved to the IPv6 address ::1, but the routing mesh serves only IPv4, so the connection hangs.

@@ -2,6 +2,10 @@
 
 why_command = на { $node } выполнена команда `{ $command }`
 why_repair = выполнена команда `{ $command }`
+why_firewall_rule = `ufw` на { $node } { $is_closed ->
+    [true] закрыл
+   *[false] открыл
+} порт { $port }
 why_fault = вызван сбой `{ $command }`
 why_node_joined = { $node } присоединился к swarm
 why_availability_set = узел { $node } переведён в режим { $availability }

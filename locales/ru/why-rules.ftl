@@ -165,7 +165,7 @@ next_resolve_tag = Укажите образ заново, чтобы тег б�
 
 ## Placement
 
-cause_pending_start_first = При start-first старая задача { $task } работает до запуска новой, но занимает { $held }, без чего новой не запуститься.
+cause_pending_start_first = При --{ $kind }-order start-first старая задача { $task } работает до запуска новой, но занимает { $held }, без чего новой не запуститься.
 cause_held_port = порт в режиме host
 cause_held_slot = место в лимите реплик на узел
 cause_held_resources = зарезервированные ресурсы
@@ -317,7 +317,10 @@ cause_unpublished_route = Один из маршрутов { $proxy } есть �
 next_publish_route = Опубликуйте порт { $port } или перенесите маршрут на опубликованный порт.
 cause_answered = Ответ дал { $server }.
 cause_source_masked = { $service } видит клиента как { $address }, потому что routing mesh подменяет адрес источника (SNAT).
-cause_stop_first_gap = Запросы к { $service } не проходили во время обновления: при порядке stop-first все реплики остановились раньше, чем запустилась новая.
+cause_stop_first_gap = Запросы к { $service } не проходили во время { $kind ->
+    [rollback] отката
+   *[update] обновления
+}: при порядке stop-first все реплики остановились раньше, чем запустилась новая.
 cause_own_loopback = Внутри контейнера localhost — это сам контейнер, и порт { $port } там никто не слушает. Его слушает { $service } в другом контейнере.
 cause_traffic_before_ready = Задача { $service } получила трафик раньше, чем начала слушать порт { $port }. Без health check Swarm считает задачу готовой сразу после запуска контейнера.
 cause_ipv6_localhost = localhost разрешился в IPv6-адрес ::1, а routing mesh работает только по IPv4, поэтому соединение зависает.

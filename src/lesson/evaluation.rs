@@ -129,6 +129,14 @@ impl View for StepView<'_> {
         let mut records = self.session.done_since(self.commands_before).iter();
         Ok(records.rposition(|record| pattern.matches(record, printed, Some(true))).map_or(0, |index| index + 1))
     }
+    fn started(&self, words: &str) -> Result<usize, String> {
+        let pattern = CommandPattern::parse(self.session, words)?;
+        let records = self.session.done_since(self.commands_before);
+        if self.session.running_commands().any(|record| pattern.matches(record, None, None)) {
+            return Ok(records.len() + 1);
+        }
+        Ok(records.iter().rposition(|record| pattern.matches(record, None, None)).map_or(0, |index| index + 1))
+    }
     fn after(&self, commands: &str, read: &mut dyn FnMut(&dyn View)) -> Result<(), String> {
         let Some(copies) = self.copies else { return self.now.after(commands, read) };
         let copy = copies.after(commands)?;

@@ -255,10 +255,12 @@ fn eligibility_table(
     when: Option<Time>,
 ) -> Option<Table> {
     let (verdicts, mut rejected, obstacles) = verdicts(world, task, earlier)?;
+    // With start-first, the node's old task does not stand in for the new one that waits there.
+    let awaited = task.node.filter(|_| task.status.state == TaskState::Pending && task.status.err.is_some());
     // A node that already has its task does not count as rejected, unless it is not ready.
     rejected.retain(|rejected| {
         let node_verdict = verdicts.iter().find(|verdict| node_name(world, verdict.node) == rejected.node);
-        rejected.filter == Filter::Ready || node_verdict.is_none_or(|node_verdict| node_verdict.of_service == 0)
+        rejected.filter == Filter::Ready || node_verdict.is_none_or(|it| it.of_service == 0 || Some(it.node) == awaited)
     });
     let mut rows = vec![vec![t!(why_column_node), t!(why_column_tasks), t!(why_column_filter), t!(why_column_result)]];
     let visible = rows_to_show(&verdicts, |_| false);
@@ -271,7 +273,9 @@ fn eligibility_table(
             Verdict::Rank(_) | Verdict::Stopped(Filter::Resource | Filter::HostPort | Filter::MaxReplicas)
         );
         let (filter, result) = match verdict.verdict {
-            _ if occupied && verdict.of_service > 0 => ("-".to_text(), t!(why_node_has_task)),
+            _ if occupied && verdict.of_service > 0 && Some(verdict.node) != awaited => {
+                ("-".to_text(), t!(why_node_has_task))
+            }
             Verdict::Rank(_) if ended.contains_key(&verdict.node) => {
                 let result = match ended[&verdict.node] {
                     (TaskState::Complete, _) => t!(why_node_task_completed),

@@ -235,8 +235,8 @@ pub(crate) fn describe(world: &World, record: &Record<TraceEvent>) -> Option<Des
         TraceEvent::Service { name, created: true, mode, image, .. } => {
             (t!(event_service_created, spec = service_spec(*mode, image), name), None)
         }
-        TraceEvent::Service { name, update: Some((state, message)), .. } => {
-            (update(name, *state), Some(message.to_text()))
+        TraceEvent::Service { name, update: Some((_, message)), .. } => {
+            (update(name, super::release::traced_state(world, record)?), Some(message.to_text()))
         }
         TraceEvent::Service { name, spec_changed: true, mode, image, .. } => {
             (t!(event_service_updated, spec = service_spec(*mode, image), name), None)

@@ -112,6 +112,8 @@ const PORT: Object = Object {
 
 /// The field of a service that is read from the hosts. [`super::Service`] is released and lacks it, so conditions compute it.
 pub(crate) const LIVE: &str = "live";
+/// The other field that conditions compute.
+pub(crate) const RELEASE: &str = "release";
 
 const SERVICE: Object = Object {
     name: "service",
@@ -130,7 +132,16 @@ const SERVICE: Object = Object {
         field("running", Kind::Int, "number of tasks reported as running, including those on hosts that are off"),
         field("desired", Kind::Int, "desired number of running tasks"),
         field("constraints", Kind::Text, "comma-separated placement constraints, such as `node.role==worker`"),
-        field("update", Kind::Object(&UPDATE), "status of the latest update or rollback"),
+        field(
+            RELEASE,
+            Kind::Text,
+            "what became of the last spec that a user gave it: `arrived` once every replica has run it, `under_way` until then, even if it is stuck, `paused`, or `rolled_back` by Swarm",
+        ),
+        field(
+            "update",
+            Kind::Object(&UPDATE),
+            "Docker's status of the latest update, which can be `completed` after a rollback",
+        ),
         field("ports", Kind::List(&PORT), "published ports"),
         field("vip", Kind::Text, "virtual IP (VIP) on the first network; empty if there is none"),
         field("vips", Kind::Labels, "virtual IPs by network, including `ingress`"),

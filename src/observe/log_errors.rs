@@ -1,4 +1,7 @@
-//! Chooses what to quote from an error or a log, so that the quotation includes the cause. `why` and the drill ask here.
+//! Chooses what to quote from an error or a log, so that the quotation includes the cause. `why`, reports and drills ask here.
+
+use crate::swarm::daemon::Container;
+use crate::swarm::requests::NOTICE;
 
 /// Number of lines before the last in which its cause is looked for.
 const NEAR: usize = 4;
@@ -60,4 +63,23 @@ pub(crate) fn abridged(error: &str, limit: usize) -> String {
     let start = start.rsplit_once(' ').map_or(&*start, |(words, _)| words);
     let end = end.split_once(' ').map_or(&*end, |(_, words)| words);
     format!("{start} ... {end}")
+}
+
+/// The last line that a failing health check has printed.
+pub(crate) fn probe_output(container: &Container) -> Option<String> {
+    let output = container.health.as_ref()?.failure_output()?;
+    output.lines().rfind(|line| !line.trim().is_empty() && !line.starts_with(NOTICE)).map(str::to_owned)
+}
+
+/// The last line of a container's stderr, with its cause if an earlier line states that.
+pub(crate) fn last_error(container: &Container) -> Option<String> {
+    let errors = container.said.iter().filter(|(stderr, text)| *stderr && !text.starts_with(NOTICE));
+    let lines = Vec::from_iter(errors.map(|(_, text)| text.trim()).filter(|line| !line.is_empty()));
+    let last = *lines.last()?;
+    // The first line of an image's own error names the problem, and the others give examples.
+    let required = &container.contents.requires_error;
+    if required.contains(last) {
+        return Some(required.clone());
+    }
+    Some(earlier_cause(&lines).map_or_else(|| last.to_owned(), |cause| format!("{cause} ... {last}")))
 }

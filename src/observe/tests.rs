@@ -170,7 +170,7 @@ fn assert_kind(kind: Kind, value: FieldValue) {
 }
 
 fn assert_fields(object: &Object, object_ref: &ObjectRef) {
-    for field in object.fields.iter().filter(|field| field.name != LIVE) {
+    for field in object.fields.iter().filter(|field| ![LIVE, RELEASE].contains(&field.name)) {
         assert_kind(field.kind, object_ref.get(field.name).unwrap_or_else(|| panic!("{}.{}", object.name, field.name)));
     }
     assert!(object_ref.get("nothing").is_none());

@@ -13,7 +13,7 @@ use super::syntax::{SCORE_FUNCTIONS, Scope, first_world_access, macro_named, ope
 use super::types::{Type, with_article};
 use super::value::Value;
 use super::{ConditionError, parse};
-use crate::observe::{LIVE, Object, REQUESTS, USAGE, View, nearest, roots};
+use crate::observe::{LIVE, Object, RELEASE, REQUESTS, USAGE, View, nearest, roots};
 use std::collections::BTreeMap;
 
 type Checked = Result<(Node, Type), ConditionError>;
@@ -87,8 +87,17 @@ pub(super) fn check_measure(source: &str) -> Result<Node, ConditionError> {
     }
 }
 
-/// Lowers `SERVICE.live`. A literal name is not looked up in `services`, so it also counts the containers of a removed service.
-fn live_replicas(service: Node) -> Kind {
+/// The function that computes a field which the view's services lack.
+fn computed_field(field: &str, operand: &Type) -> Option<Function> {
+    match (field, operand) {
+        (LIVE, Type::Object(_)) => Some(Function::Live),
+        (RELEASE, Type::Object(_)) => Some(Function::Release),
+        _ => None,
+    }
+}
+
+/// Lowers such a field. A literal name is not looked up in `services`, so `live` also counts the containers of a removed service.
+fn call_with_name(function: Function, service: Node) -> Kind {
     let name = match &service.kind {
         Kind::Index(list, name)
             if matches!((&list.kind, &name.kind), (Kind::Root(_), Kind::Literal(Value::Text(_)))) =>
@@ -97,7 +106,7 @@ fn live_replicas(service: Node) -> Kind {
         }
         _ => Node { span: service.span, kind: Kind::Field(Box::new(service), "name".into()) },
     };
-    Kind::Call(Function::Live, vec![name])
+    Kind::Call(function, vec![name])
 }
 
 fn error_at(span: Range, message: String, help: Option<String>) -> ConditionError {
@@ -148,15 +157,10 @@ impl Checker<'_> {
                 }
                 let (operand, ty) = self.expression(&select.operand)?;
                 let result_type = self.field(node, &select.field, &ty)?;
-                let is_live = select.field == LIVE && matches!(ty, Type::Object(_));
-                (
-                    if is_live {
-                        live_replicas(operand)
-                    } else {
-                        Kind::Field(Box::new(operand), select.field.as_str().into())
-                    },
-                    result_type,
-                )
+                match computed_field(&select.field, &ty) {
+                    Some(function) => (call_with_name(function, operand), result_type),
+                    None => (Kind::Field(Box::new(operand), select.field.as_str().into()), result_type),
+                }
             }
             Expr::List(list) => {
                 let mut nodes = Vec::new();
@@ -310,9 +314,8 @@ impl Checker<'_> {
                 [IdedExpr { expr: Expr::Select(select), .. }] => {
                     let (operand, of) = self.expression(&select.operand)?;
                     self.field(&args[0], &select.field, &of)?;
-                    // Every service has `live`, as it has a name.
-                    let field =
-                        if select.field == LIVE && matches!(of, Type::Object(_)) { "name" } else { &select.field };
+                    // Every service has the computed fields, as it has a name.
+                    let field = if computed_field(&select.field, &of).is_some() { "name" } else { &select.field };
                     let kind = Kind::Has(Box::new(operand), field.into());
                     Ok((Node { kind, span }, Type::Bool))
                 }

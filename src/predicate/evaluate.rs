@@ -15,6 +15,7 @@ use super::syntax::{Function, Kind, Macro, Node, Operator, Range};
 use super::value::{Key, Value, absolute, arithmetic, double, elements, extreme, length, lookup, objects};
 use super::{MAX_CONDITION_STEPS, Verdict, resources, traffic};
 use crate::engine::work;
+use crate::observe::release::{Release, ReleaseState};
 use crate::observe::serving::AnswerCache;
 use crate::observe::{ObjectList, ObjectRef, Root, View, WorldView, live};
 use crate::swarm::world::World;
@@ -505,6 +506,7 @@ impl<'a> Evaluator<'a> {
             },
             Function::Spread => self.spread(node, text(0)?)?,
             Function::Live => Value::Int(i64::try_from(self.live(node, text(0)?)?).unwrap_or(i64::MAX)),
+            Function::Release => Value::Text(self.release(text(0)?)?.name().into()),
             Function::Answer => {
                 let port = match args.get(1) {
                     Some(Value::Int(port)) => u16::try_from(*port).ok(),
@@ -536,6 +538,13 @@ impl<'a> Evaluator<'a> {
             Some(step) => format!("no step named {step:?} has completed a request"),
             None => "request statistics are not available here".into(),
         })
+    }
+
+    fn release(&self, service: &str) -> Result<ReleaseState> {
+        let world = self.view()?.reported_world().ok_or(live::NO_LEADER)?;
+        world.swarm_leader().ok_or(live::NO_LEADER)?;
+        let release = Release::named(&world, service).ok_or_else(|| format!("there is no service {service:?}"))?;
+        Ok(release.state())
     }
 
     fn spread(&mut self, site: &Node, name: &str) -> Result<Value> {

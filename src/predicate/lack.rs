@@ -306,6 +306,10 @@ fn subject(node: &Node) -> Option<String> {
             Kind::Literal(Value::Text(name)) => Some(format!("{name} live")),
             _ => None,
         },
+        Kind::Call(Function::Release, args) => match &args.first()?.kind {
+            Kind::Literal(Value::Text(name)) => Some(format!("{name} release")),
+            _ => None,
+        },
         Kind::Call(Function::Spread, args) => match &args.first()?.kind {
             Kind::Literal(Value::Text(service)) => Some(format!("{service} spread")),
             _ => None,

@@ -3,7 +3,8 @@
 use super::explain::text;
 use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};
 use super::value::Value;
-use crate::observe::{self, REQUESTS, Text, USAGE, nearest, roots};
+use crate::observe::release::ReleaseState;
+use crate::observe::{self, RELEASE, REQUESTS, Text, USAGE, nearest, roots};
 
 /// A part of a condition that cannot mean what it says.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,10 +60,10 @@ impl TextTest {
 }
 
 /// The types of the macro variables in scope, where they are known.
-type Locals<'a> = &'a [Option<observe::Kind>];
+pub(super) type Locals<'a> = &'a [Option<observe::Kind>];
 
 /// The name of an object type, and of one of its fields.
-type FieldName<'a> = (&'static str, &'a str);
+pub(super) type FieldName<'a> = (&'static str, &'a str);
 
 /// Visits every node, parents first.
 pub(super) fn walk(node: &Node, visit: &mut dyn FnMut(&Node, Locals<'_>)) {
@@ -80,7 +81,7 @@ pub(super) fn walk(node: &Node, visit: &mut dyn FnMut(&Node, Locals<'_>)) {
     descend(node, &mut Vec::new(), visit);
 }
 
-fn element_type(list: &Node, locals: Locals<'_>) -> Option<observe::Kind> {
+pub(super) fn element_type(list: &Node, locals: Locals<'_>) -> Option<observe::Kind> {
     let (observe::Kind::List(object) | observe::Kind::Named(object)) = type_of(list, locals)? else { return None };
     Some(observe::Kind::Object(object))
 }
@@ -114,6 +115,7 @@ fn is_int(node: &Node, locals: Locals<'_>) -> bool {
 pub(super) fn field_name<'a>(node: &'a Node, locals: Locals<'_>) -> Option<FieldName<'a>> {
     match &node.kind {
         Kind::Call(Function::Answer, _) => Some(("answer", "")),
+        Kind::Call(Function::Release, _) => Some(("service", RELEASE)),
         Kind::Field(operand, field) => match type_of(operand, locals)? {
             observe::Kind::Object(object) => Some((object.name, field)),
             _ => None,
@@ -123,7 +125,7 @@ pub(super) fn field_name<'a>(node: &'a Node, locals: Locals<'_>) -> Option<Field
 }
 
 /// The field that `node` tests against string literals, with the tests.
-fn text_tests<'a>(node: &'a Node, locals: Locals<'_>) -> Option<(FieldName<'a>, Vec<TextTest>)> {
+pub(super) fn text_tests<'a>(node: &'a Node, locals: Locals<'_>) -> Option<(FieldName<'a>, Vec<TextTest>)> {
     let test = |how: Match, node: &Node| match &node.kind {
         Kind::Literal(Value::Text(literal)) => Some(TextTest { how, literal: literal.clone() }),
         _ => None,
@@ -149,7 +151,9 @@ fn text_tests<'a>(node: &'a Node, locals: Locals<'_>) -> Option<(FieldName<'a>, 
             (Function::StartsWith, [field, part]) => single(field, Match::StartsWith, part),
             (Function::EndsWith, [field, part]) => single(field, Match::EndsWith, part),
             (Function::Resolve, [_, name]) => Some((("resolve", ""), vec![test(Match::Equals, name)?])),
-            (Function::Live, [name]) => Some((("service", "name"), vec![test(Match::Equals, name)?])),
+            (Function::Live | Function::Release, [name]) => {
+                Some((("service", "name"), vec![test(Match::Equals, name)?]))
+            }
             _ => None,
         },
         _ => None,
@@ -161,6 +165,7 @@ fn text_tests<'a>(node: &'a Node, locals: Locals<'_>) -> Option<(FieldName<'a>, 
 pub(crate) fn fixed_values(field: FieldName<'_>) -> Option<&'static [&'static str]> {
     Some(match field {
         ("service", "mode") => &["replicated", "global", "replicated-job", "global-job"],
+        ("service", RELEASE) => &ReleaseState::NAMES,
         ("update", "state") => &["", "updating", "paused", "completed", "rollback_started", "rollback_paused", "rollback_completed"],
         ("port", "protocol") => &["tcp", "udp", "sctp"],
         ("node", "role") => &["manager", "worker"],

@@ -27,6 +27,7 @@ pub(super) enum Query {
     Rotated,
     Listed,
     Latest,
+    Started,
     After,
 }
 
@@ -40,6 +41,7 @@ impl Query {
             "rotated" => Self::Rotated,
             "listed" => Self::Listed,
             "latest" => Self::Latest,
+            "started" => Self::Started,
             "after" => Self::After,
             _ => return None,
         })
@@ -52,6 +54,8 @@ impl Query {
             Self::Databases => &[Root::Containers, Root::Hosts],
             Self::Listed => &[Root::Tasks, Root::Typed],
             Self::Latest => &[Root::Typed],
+            // `Typed` changes only when a command ends, and its effect comes earlier.
+            Self::Started => &[Root::Typed, Root::Services],
             Self::Json | Self::After => &[],
         }
     }
@@ -66,7 +70,7 @@ impl Query {
             (Self::Json, [Any]) | (Self::Secret, [Text | Any]) => Ok(Text),
             (Self::Databases, [Text | Any]) => Ok(Type::List(Box::new(Text))),
             (Self::Listed, [Text | Any]) => Ok(Type::Bool),
-            (Self::Latest, [Text | Any]) => Ok(Type::Number),
+            (Self::Latest | Self::Started, [Text | Any]) => Ok(Type::Number),
             (Self::After, [Text | Any, value]) => Ok(value.clone()),
             _ => Err("invalid arguments for this function".into()),
         }
@@ -86,6 +90,7 @@ impl Query {
             }
             (Self::Listed, [Text(service)]) => Value::Bool(is_listed(view, service)?),
             (Self::Latest, [Text(command)]) => Value::Int(view.latest(command)? as i64),
+            (Self::Started, [Text(command)]) => Value::Int(view.started(command)? as i64),
             _ => return Err("an argument has the wrong type or value".into()),
         })
     }

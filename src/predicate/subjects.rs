@@ -67,6 +67,7 @@ fn aspect_of(node: &Node) -> Option<Aspect> {
         Kind::Call(Function::Query(Query::Inspect), _) => Aspect::Spec,
         Kind::Call(Function::Spread, _) => Aspect::Placement,
         Kind::Call(Function::Live, _) => Aspect::Count,
+        Kind::Call(Function::Release, _) => Aspect::Release,
         Kind::Root(Root::Tasks) => Aspect::History,
         Kind::Literal(Value::Text(state)) if &**state == "running" => Aspect::Count,
         Kind::Field(_, field) => match &**field {
@@ -155,7 +156,9 @@ impl Search<'_> {
             }
             Kind::Call(Function::Reserved, args) => Some(Subject::Reservations(self.text(args.first()?)?)),
             Kind::Root(Root::Nodes) => Some(Subject::Nodes),
-            Kind::Call(Function::Live, args) => Some(Subject::Named(self.text(args.first()?)?.to_string())),
+            Kind::Call(Function::Live | Function::Release, args) => {
+                Some(Subject::Named(self.text(args.first()?)?.to_string()))
+            }
             _ => None,
         }
     }
@@ -193,7 +196,10 @@ impl Search<'_> {
             Kind::Call(Function::Query(Query::Inspect), args) => args.get(1),
             Kind::Call(Function::Query(Query::Databases), args) => args.first(),
             Kind::Index(list, name) if matches!(list.kind, Kind::Root(_)) => Some(&**name),
-            Kind::Call(Function::Spread | Function::Live | Function::Resolve | Function::Usage, args) => args.first(),
+            Kind::Call(
+                Function::Spread | Function::Live | Function::Release | Function::Resolve | Function::Usage,
+                args,
+            ) => args.first(),
             Kind::Binary(Operator::Equal, a, b) if is_name(a) => Some(&**b),
             Kind::Binary(Operator::Equal, a, b) if is_name(b) => Some(&**a),
             _ => None,

@@ -116,6 +116,8 @@ pub(super) enum Function {
     Spread,
     /// The field `live` of the service with this name.
     Live,
+    /// Its field `release`.
+    Release,
     Answer,
     Resolve,
     /// `requests` without an argument, `load(STEP)` with one.
@@ -251,6 +253,11 @@ pub const STEP_FUNCTIONS: &[FunctionDoc] = &[
         "the position of the last successful match among the step's commands; 0 if there is none",
     ),
     doc(
+        "started",
+        "started(COMMAND)",
+        "like `latest`, but a match also counts if it has failed, was interrupted or is still running",
+    ),
+    doc(
         "listed",
         "listed(SERVICE)",
         "whether `docker service ps`, `node ps` or `stack ps` has listed the service's tasks",
@@ -300,6 +307,9 @@ pub(super) fn collect_roots(node: &Node, out: &mut BTreeSet<Root>) {
     }
     if let Kind::Call(Function::Live, _) = node.kind {
         out.extend([Root::Services, Root::Containers]);
+    }
+    if let Kind::Call(Function::Release, _) = node.kind {
+        out.extend([Root::Services, Root::Tasks]);
     }
     if let Kind::Call(Function::Usage, _) = node.kind {
         // CPU use changes between events too.

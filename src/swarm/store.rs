@@ -9,6 +9,7 @@
 mod index;
 mod lineage;
 mod lookup;
+mod releases;
 mod services;
 mod state;
 mod table;
@@ -17,6 +18,7 @@ mod transaction;
 #[doc(hidden)]
 pub use self::ChangeReason as Why;
 pub use lineage::{Lineage, LineageId};
+pub(crate) use releases::ReleaseRecord;
 pub(crate) use services::ServiceTotals;
 pub use state::{Change, Event, State};
 pub use table::{Key, Table};

@@ -469,9 +469,9 @@ impl History<'_> {
             });
             start.filter(|start| self.last_spec_change(at, name).is_none_or(|wanted| wanted <= *start))
         };
-        let start = match update {
-            Some((UpdateState::RollbackCompleted, _)) => start(UpdateState::RollbackStarted),
-            Some((UpdateState::Completed, _)) => start(UpdateState::Updating),
+        let start = match self.update_state(at) {
+            Some(UpdateState::RollbackCompleted) => start(UpdateState::RollbackStarted),
+            Some(UpdateState::Completed) => start(UpdateState::Updating),
             _ => None,
         };
         // An update that continues after scaling is attributed to the change of the task template.

@@ -16,6 +16,7 @@ use crate::swarm::object::{NodeState, Task, TaskKey, TaskState, UpdateFailures, 
 use crate::swarm::scheduler::Policy;
 use crate::swarm::store::{ChangeReason, Decision};
 use crate::swarm::world::FaultRole;
+use crate::swarm::world::PrivateFault;
 use crate::swarm::world::record::TraceEvent;
 
 impl History<'_> {
@@ -141,7 +142,7 @@ impl History<'_> {
             }
             TraceEvent::Service { name: service, mode, image, update: Some((state, message)), failures, .. } => {
                 // Docker's status message is a reason only for a pause or a rollback.
-                let text = match state {
+                let text = match self.update_state(at).unwrap_or(*state) {
                     UpdateState::Updating => return (t!(why_update_started, service, message), None),
                     UpdateState::Paused => t!(why_update_paused, service),
                     UpdateState::Completed => return (t!(why_update_completed, service, message), None),
@@ -295,9 +296,16 @@ impl History<'_> {
 
     /// Describes an injected fault or repair.
     pub(super) fn describe_fault(&self, at: usize, command: &str) -> Text {
-        match self.fault_role(at) {
+        let injection = match self.fault_role(at) {
             Some(FaultRole::Repair) => t!(why_repair, command),
             _ => t!(why_fault, command),
+        };
+        match self.world.env.private_fault(self.records[at]) {
+            Some((_, &PrivateFault::Firewall { host, port, is_closed })) => {
+                let rule = t!(why_firewall_rule, node = self.world.env.name(host), port, is_closed);
+                t!(reworded, shown = rule, earlier = injection)
+            }
+            _ => injection,
         }
     }
 

@@ -11,14 +11,13 @@ use super::faults::FaultTarget;
 use super::rollout::{self, update_wait_note};
 use crate::engine::Time;
 use crate::i18n::{Text, ToText, t};
+use crate::observe::release::{Progress, Release};
 use crate::observe::words::docker_name_of;
 use crate::observe::{Task, WorldView};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::{canonical, familiar, without_digest};
 use crate::swarm::daemon::registry::domain;
-use crate::swarm::object::{
-    self as swarm, Availability, NodeState, RestartCondition, TaskKey, TaskState, UpdateOrder, UpdateState,
-};
+use crate::swarm::object::{self as swarm, Availability, NodeState, RestartCondition, TaskKey, TaskState};
 use crate::swarm::orchestrator::DelayedStartStatus;
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
@@ -102,16 +101,11 @@ fn running_task_note(world: &World, task: &Task) -> Option<Text> {
     if let Some(reason) = rollout::skipped_task_note(world, stored, service) {
         return Some(t!(why_outdated, outdated, reason));
     }
-    let update = service.update_status.as_ref().map(|status| status.state);
-    let kind = match update {
-        Some(UpdateState::RollbackStarted | UpdateState::RollbackPaused) => "rollback",
-        _ => "update",
-    };
-    match update {
-        Some(UpdateState::Paused | UpdateState::RollbackPaused) if waits => {
-            Some(t!(why_outdated_paused, outdated, kind))
-        }
-        Some(UpdateState::Updating | UpdateState::RollbackStarted) if waits => {
+    let rollout = Release::of(&manager.state, service).rollout();
+    let kind = rollout.kind();
+    match rollout.progress {
+        Progress::Paused if waits => Some(t!(why_outdated_paused, outdated, kind)),
+        Progress::Running if waits => {
             let pause =
                 update_wait_note(world, service).map(|sentence| t!(why_next_sentence, sentence)).unwrap_or_default();
             Some(t!(why_outdated_queued, outdated, kind, waiting = pause))
@@ -138,8 +132,7 @@ pub(super) fn never_retried_note(history: &History<'_>, task: &Task) -> Option<T
         Some(TraceEvent::Command { line, .. }) => t!(why_by_command, command = line),
         _ => Text::default(),
     };
-    let updating = service.update_status.as_ref().map(|status| status.state);
-    if matches!(updating, Some(UpdateState::Updating | UpdateState::RollbackStarted)) {
+    if Release::of(&manager.state, service).rollout().is_running() {
         return Some(t!(why_unscheduled_until_update, service = task.service, changed));
     }
     let scheduler = manager.leader.as_ref()?.scheduler()?;
@@ -179,9 +172,13 @@ pub(super) fn start_first_deadlock_note(world: &World, task: &Task) -> Option<Te
             || (error.contains("max replicas") && other.spec.max_replicas > 0);
         conflicts && fits && stored.spec.constraints.iter().all(|constraint| constraint.matches(node))
     };
-    let start_first = service.spec.update.order == UpdateOrder::StartFirst;
-    (stored.status.state == TaskState::Pending && start_first && older.any(blocks))
-        .then(|| t!(why_start_first_deadlock, task = docker_name_of(stored), service = task.service))
+    let rollout = Release::of(state, service).rollout();
+    if stored.status.state != TaskState::Pending || !rollout.starts_first() || !older.any(blocks) {
+        return None;
+    }
+    let flags = rollout::stop_first_flags(rollout, service);
+    let kind = rollout.kind();
+    Some(t!(why_start_first_deadlock, task = docker_name_of(stored), service = task.service, kind, flags))
 }
 
 /// A task's node is still pulling its image.

@@ -10,10 +10,11 @@ use super::explanation::{Explanation, Line};
 use super::pending::{job_awaits_node_note, no_restart_reason, no_retry_note, waiting_note};
 use super::rollout::update_wait_note;
 use crate::i18n::{Text, ToText, t};
+use crate::observe::release::{Progress, Release};
 use crate::observe::words::docker_name_of;
 use crate::observe::{Task, View, WorldView};
 use crate::swarm::control;
-use crate::swarm::object::{self as swarm, Mode, NodeKey, NodeState, Service, TaskState, UpdateState};
+use crate::swarm::object::{self as swarm, Mode, NodeKey, NodeState, Service, TaskState};
 use crate::swarm::store::State;
 use crate::swarm::world::World;
 use std::collections::BTreeMap;
@@ -27,14 +28,16 @@ pub(super) fn is_missing(task: &swarm::Task) -> bool {
 }
 
 /// Describes the state of a service's update.
-fn update_status_text(service: &Service) -> Option<Text> {
-    Some(match service.update_status.as_ref()?.state {
-        UpdateState::Updating => t!(why_status_updating),
-        UpdateState::Paused => t!(why_status_update_paused),
-        UpdateState::Completed => t!(why_status_updated),
-        UpdateState::RollbackStarted => t!(why_status_rolling_back),
-        UpdateState::RollbackPaused => t!(why_status_rollback_paused),
-        UpdateState::RollbackCompleted => t!(why_status_rolled_back),
+fn update_status_text(state: &State, service: &Service) -> Option<Text> {
+    service.update_status.as_ref()?;
+    let rollout = Release::of(state, service).rollout();
+    Some(match (rollout.is_rollback, rollout.progress) {
+        (false, Progress::Running) => t!(why_status_updating),
+        (false, Progress::Paused) => t!(why_status_update_paused),
+        (false, Progress::Ended) => t!(why_status_updated),
+        (true, Progress::Running) => t!(why_status_rolling_back),
+        (true, Progress::Paused) => t!(why_status_rollback_paused),
+        (true, Progress::Ended) => t!(why_status_rolled_back),
     })
 }
 
@@ -119,11 +122,9 @@ pub(super) fn service_summary(history: &History<'_>, name: &str) -> Explanation 
         (Some(_), _) => t!(why_global_job_status, service = name, running, completed),
         (None, _) => t!(why_service_status, service = name, running, desired = counts.desired_tasks),
     };
-    let mut text = Explanation::from(Text::join(std::iter::once(status).chain(update_status_text(service)), "; "));
-    if matches!(
-        service.update_status.as_ref().map(|status| status.state),
-        Some(UpdateState::Paused | UpdateState::RollbackPaused)
-    ) {
+    let update = update_status_text(&manager.state, service);
+    let mut text = Explanation::from(Text::join(std::iter::once(status).chain(update), "; "));
+    if Release::of(&manager.state, service).rollout().progress == Progress::Paused {
         text.detail(t!(why_paused_update_hint));
     }
     text.extend(update_wait_note(world, service).map(Line::Detail));

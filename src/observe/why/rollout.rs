@@ -6,9 +6,11 @@ use super::explanation::on_node;
 use super::explanation::state_name;
 use crate::i18n::{Text, t};
 use crate::observe::WorldView;
+use crate::observe::release::{Release, Rollout};
 use crate::observe::words::docker_name_of;
-use crate::swarm::object::{Availability, NodeState, Service, Task, TaskKey, UpdateState};
+use crate::swarm::object::{Availability, NodeState, Service, Task, TaskKey, UpdateOrder};
 use crate::swarm::orchestrator::UpdatePause;
+use crate::swarm::store::State;
 use crate::swarm::world::World;
 
 /// What an update in progress is waiting for.
@@ -18,18 +20,26 @@ pub(super) fn update_wait_note(world: &World, service: &Service) -> Option<Text>
         .or_else(|| pause_note(world, service))
 }
 
-fn active_update(service: &Service) -> Option<UpdateState> {
-    let state = service.update_status.as_ref()?.state;
-    matches!(state, UpdateState::Updating | UpdateState::RollbackStarted).then_some(state)
+/// The update or rollback that is under way.
+fn active_rollout(state: &State, service: &Service) -> Option<Rollout> {
+    Some(Release::of(state, service).rollout()).filter(|rollout| rollout.is_running())
+}
+
+/// The flags of the update that replaces a start-first rollout with a stop-first one.
+pub(super) fn stop_first_flags(rollout: Rollout, service: &Service) -> String {
+    let mut flags = format!("--{}-order stop-first", rollout.kind());
+    // The command itself starts an update, even in the middle of a rollback.
+    if rollout.is_rollback && service.spec.update.order == UpdateOrder::StartFirst {
+        flags += " --update-order stop-first";
+    }
+    flags + " --force"
 }
 
 /// Describes an update's current delay or monitoring period.
 pub(super) fn pause_note(world: &World, service: &Service) -> Option<Text> {
     let (host, manager) = WorldView(world).leader()?;
-    let (kind, config) = match active_update(service)? {
-        UpdateState::RollbackStarted => ("rollback", service.spec.rollback),
-        _ => ("update", service.spec.update),
-    };
+    let rollout = active_rollout(&manager.state, service)?;
+    let kind = rollout.kind();
     // Deadlines use the leader's clock, so omit them if it is skewed.
     if !world.host(host).clock.is_right() {
         return None;
@@ -38,7 +48,7 @@ pub(super) fn pause_note(world: &World, service: &Service) -> Option<Text> {
         UpdatePause::Delay { until, lasts } => {
             t!(why_update_delay, kind, until, duration = lasts)
         }
-        UpdatePause::Monitor { until, lasts } if lasts == config.monitor => {
+        UpdatePause::Monitor { until, lasts } if lasts == rollout.config.monitor => {
             t!(why_update_monitor, kind, until, duration = lasts)
         }
         UpdatePause::Monitor { until, lasts } => t!(why_update_monitor_extended, kind, until, duration = lasts),
@@ -49,10 +59,7 @@ pub(super) fn pause_note(world: &World, service: &Service) -> Option<Text> {
 fn awaited_task_note(world: &World, service: &Service) -> Option<Text> {
     let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
-    let kind = match active_update(service)? {
-        UpdateState::RollbackStarted => "rollback",
-        _ => "update",
-    };
+    let kind = active_rollout(&manager.state, service)?.kind();
     let awaited = manager.leader.as_ref()?.update_awaits(service.key);
     let describe = |key: &TaskKey| {
         let task = state.tasks.get(*key)?;
@@ -84,10 +91,7 @@ fn awaited_task_note(world: &World, service: &Service) -> Option<Text> {
 /// one was finishing.
 fn stuck_update_note(world: &World, service: &Service) -> Option<Text> {
     let (_, manager) = WorldView(world).leader()?;
-    let kind = match active_update(service)? {
-        UpdateState::RollbackStarted => "rollback",
-        _ => "update",
-    };
+    let kind = active_rollout(&manager.state, service)?.kind();
     let mut tasks = manager.state.tasks_of_service(service.key);
     let has_outdated =
         tasks.any(|task| task.desired <= crate::swarm::object::TaskState::Running && is_outdated(task, service));

@@ -320,7 +320,7 @@ impl Subject {
             TraceEvent::ServiceRemoved { name } => **name == **service,
             _ => false,
         })?;
-        let TraceEvent::Service { update: Some((state, _)), .. } = history.event_at(newest) else { return None };
+        let state = history.update_state(newest)?;
         let later_failure = || {
             history.records[newest..].iter().any(|record| match &record.what {
                 TraceEvent::Task { service: other, err, from, why, .. } => {

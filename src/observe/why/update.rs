@@ -7,6 +7,7 @@
 use super::History;
 use super::explanation::Explanation;
 use crate::i18n::t;
+use crate::observe::release;
 use crate::swarm::object::UpdateState;
 use crate::swarm::world::record::TraceEvent;
 
@@ -60,11 +61,8 @@ impl History<'_> {
         chain
     }
 
-    fn update_state(&self, index: usize) -> Option<UpdateState> {
-        match self.event_at(index) {
-            TraceEvent::Service { update: Some((state, _)), .. } => Some(*state),
-            _ => None,
-        }
+    pub(super) fn update_state(&self, index: usize) -> Option<UpdateState> {
+        release::traced_state(self.world, self.records[index])
     }
 
     /// The service's latest update record before `index`, not counting any before its creation.

@@ -3,7 +3,7 @@
 use crate::engine::Time;
 use crate::observe::events::role_of;
 use crate::session::{CompletedCommand, Session};
-use crate::swarm::world::FaultRole;
+use crate::swarm::world::{AnyFault, FaultRole, PrivateFault, World};
 
 /// The most commands in a [`listing`].
 const MAX_LISTED: usize = 20;
@@ -27,8 +27,8 @@ const REMOVALS: [&str; 2] = ["docker service rm", "docker stack rm"];
 pub(crate) fn of(session: &Session) -> Vec<(Time, String)> {
     let world = session.world();
     let injections = world.env.injections().filter(|(_, _, fault)| role_of(world, fault) != FaultRole::Setting);
-    let mut faults: Vec<_> = injections.map(|(at, command, _)| (at, command.to_owned())).collect();
-    let mut commands = successful(session, &DISRUPTIONS);
+    let mut faults: Vec<_> = injections.map(|(at, command, fault)| (at, description(world, command, fault))).collect();
+    let mut commands = disruptions(session);
     let removals = successful(session, &REMOVALS);
     // A workload removes its services as a matter of routine.
     if removals.len() <= MAX_LISTED {
@@ -41,6 +41,20 @@ pub(crate) fn of(session: &Session) -> Vec<(Time, String)> {
     // One command can inject several faults.
     faults.dedup();
     faults
+}
+
+fn description(world: &World, command: &str, fault: &AnyFault) -> String {
+    match fault {
+        AnyFault::Private(PrivateFault::Firewall { host, port, is_closed }) => {
+            format!("ufw on {} {} port {port}", world.env.name(*host), if *is_closed { "closes" } else { "opens" })
+        }
+        _ => command.to_owned(),
+    }
+}
+
+/// The Docker commands that have acted like a fault or its recovery.
+pub(super) fn disruptions(session: &Session) -> Vec<&CompletedCommand> {
+    successful(session, &DISRUPTIONS)
 }
 
 fn successful<'a>(session: &'a Session, patterns: &[&str]) -> Vec<&'a CompletedCommand> {

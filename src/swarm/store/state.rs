@@ -2,12 +2,13 @@
 
 use super::index::{ServiceTasks, TaskCounts};
 use super::lookup::Lookup;
+use super::releases::Releases;
 use super::services::{ServiceIndex, ServiceTotals};
 use super::table::Table;
 use crate::raft::{ConfChangeKind, MemberId};
 use crate::swarm::object::{
     Cluster, FileKey, FileKind, Id, Member, Network, NetworkKey, Node, NodeKey, Service, ServiceKey, StoredFile, Task,
-    TaskKey,
+    TaskKey, TaskState,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -36,6 +37,7 @@ pub struct State {
     /// Ids of removed nodes, which task listings still show.
     pub gone_nodes: Arc<Vec<(NodeKey, Id)>>,
     service_index: ServiceIndex,
+    pub(super) releases: Releases,
     /// Behind one pointer, because each commit copies the state and few change these.
     names: Arc<(Lookup<NetworkKey>, Lookup<FileKey>)>,
     tasks_of_service: Table<ServiceKey, Arc<ServiceTasks>>,
@@ -254,11 +256,13 @@ impl State {
                 let old = self.services.get(service.key).cloned();
                 self.services.put(service.key, service.clone());
                 self.service_index.replace(old.as_deref(), Some(service));
+                self.track_release(old.as_deref(), service);
                 Event::Service { old, new: Some(service.clone()) }
             }
             Change::RemoveService(key) => {
                 let old = self.services.remove(*key);
                 self.service_index.replace(old.as_deref(), None);
+                self.forget_release(*key);
                 Event::Service { old, new: None }
             }
             Change::Task(task) => {
@@ -270,6 +274,9 @@ impl State {
                     index_insert(&mut self.tasks_of_node, node, task.key);
                 }
                 self.tasks.put(task.key, task.clone());
+                if task.status.state == TaskState::Running {
+                    self.track_convergence(task.service);
+                }
                 Event::Task { old, new: Some(task.clone()) }
             }
             Change::RemoveTask(key) => {

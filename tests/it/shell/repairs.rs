@@ -250,3 +250,12 @@ output = [
     sandbox.edit("earlier.toml", "from m3 to m1", "from m2 to m1");
     assert_eq!(sandbox.run("run earlier.toml", "").status, Some(1));
 }
+
+#[test]
+fn a_rule_of_ufw_is_not_explained_as_a_fault_that_somebody_injected() {
+    let mut lab = Lab::new(1, 1);
+    lab.run("docker service create -q --name web -p 80:80 --constraint node.hostname==w1 nginx").unwrap();
+    lab.run("ssh w1 'sudo ufw default allow; sudo ufw deny 4789; sudo ufw --force enable'; ! open http://m1/").unwrap();
+    let answer = lab.run("why request").unwrap();
+    assert!(answer.contains("`ufw` on w1") && !answer.contains("block w1"), "{answer}");
+}

@@ -86,3 +86,16 @@ fn a_repair_releases_the_containers_that_wait_for_the_disk() {
     lab.eventually(RUNS, "2s").unwrap();
     assert_eq!(lab.run("wait 6m; ssh w1 docker ps -aq").unwrap().lines().count(), 1);
 }
+
+#[test]
+fn a_manager_that_restarts_for_lack_of_space_never_counts_for_the_margin() {
+    let mut lab = Lab::new(3, 0);
+    lab.run(&format!("disk m1 exhausted; ! {WRITE}; on m2; wait 20s")).unwrap();
+    let mut untraced = lab.session().clone();
+    untraced.keep_trace(false);
+    for _ in 0..40 {
+        untraced.run(untraced.world().now() + Duration::from_millis(500), |_| true);
+        let answer = untraced.diagnose("").unwrap().to_string();
+        assert!(!answer.contains("available (3 of 3"), "{answer}");
+    }
+}

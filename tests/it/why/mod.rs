@@ -16,6 +16,7 @@ mod outcomes;
 mod partitions;
 mod pattern;
 mod placement;
+mod releases;
 mod repairs;
 mod requests;
 mod rules;

@@ -112,7 +112,7 @@ impl Case {
 }
 
 /// The last line under "Next". A healthy swarm's answer has none.
-fn command_of(answer: &str) -> &str {
+pub fn command_of(answer: &str) -> &str {
     let Some((_, next)) = answer.split_once("\nNext:\n") else { return "true" };
     next.lines().take_while(|line| line.starts_with(' ')).last().expect(answer)
 }

@@ -482,7 +482,11 @@ fn entries(cx: &Context<'_>) -> Vec<Entry> {
 fn service_findings(cx: &Context<'_>, service: &Service) -> Vec<Finding> {
     let mut findings = service::findings(cx, service);
     findings.extend(failure::killed(cx, service));
-    let Some(unsettled) = replicas::unsettled(cx, service) else { return findings };
+    let Some(mut unsettled) = replicas::unsettled(cx, service) else { return findings };
+    // Waiting does not end a pause, however many tasks are on their way.
+    if cx.is_paused(service) {
+        unsettled.level = unsettled.level.max(Some(Level::AtRisk));
+    }
     let is_change = |finding: &Finding| finding.level == Some(Level::Changing);
     let is_failure = |finding: &Finding| finding.severity == Severity::Error && finding.level.is_none();
     if let Some(parked) = findings.iter_mut().find(|own| own.is_setting && own.is("cause_scaled_to_zero")) {

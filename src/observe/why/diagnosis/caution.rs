@@ -11,7 +11,7 @@ use crate::swarm::object::{Service, ServiceSpec};
 use crate::swarm::world::Host;
 
 /// Flags of `docker service update` that replace no task.
-const IN_PLACE: [&str; 5] = ["-d", "--label-add", "--label-rm", "--replicas", "--update-order"];
+const IN_PLACE: [&str; 6] = ["-d", "--label-add", "--label-rm", "--replicas", "--update-order", "--rollback-order"];
 
 /// A command that replaces the tasks of a service.
 struct Replacement<'a> {

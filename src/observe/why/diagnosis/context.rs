@@ -7,6 +7,7 @@ use super::{Question, Sandbox};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::observe::faults::PoorLinks;
+use crate::observe::release::{Progress, Release, Rollout};
 use crate::observe::why::History;
 use crate::shell::quote;
 use crate::swarm::daemon::engine::Container;
@@ -133,7 +134,14 @@ impl<'a> Context<'a> {
             let (host, Some((leader, manager))) = (member.host.id, leader) else { return false };
             let waits = host != leader && backoffs.iter().any(|backoff| backoff.involves(host));
             let knows = host == leader || member.manager().is_some_and(|own| own.peers.get(manager.member).is_some());
-            member.is_up() && !world.host(leader).is_paused() && world.raft_connected(host, leader) && knows && !waits
+            // It restarts again and again, and seems to be up until its first write.
+            let lacks_space = member.host.broken.is_some() && member.host.is_log_full(&world.env.rules);
+            !lacks_space
+                && member.is_up()
+                && !world.host(leader).is_paused()
+                && world.raft_connected(host, leader)
+                && knows
+                && !waits
         };
         let mut followers: Vec<_> = raft_members.iter().copied().filter(follows).collect();
         let mut quorum = Quorum { reachable: followers.len(), total: raft_members.len() };
@@ -241,6 +249,27 @@ impl<'a> Context<'a> {
 
     pub(super) fn service(&self, name: &str) -> Option<&'a Service> {
         self.services().find(|service| **service.name() == *name)
+    }
+
+    /// What became of a service's last spec. `None` without a leader.
+    pub(super) fn release<'s>(&self, service: &'s Service) -> Option<Release<'s>>
+    where
+        'a: 's,
+    {
+        Some(Release::of(self.state?, service))
+    }
+
+    /// A service's last update or rollback.
+    pub(super) fn rollout(&self, service: &Service) -> Option<Rollout> {
+        self.release(service).map(Release::rollout)
+    }
+
+    pub(super) fn is_paused(&self, service: &Service) -> bool {
+        self.rollout(service).is_some_and(|rollout| rollout.progress == Progress::Paused)
+    }
+
+    pub(super) fn is_rolling_out(&self, service: &Service) -> bool {
+        self.rollout(service).is_some_and(Rollout::is_running)
     }
 
     pub(super) fn tasks(&self, service: &Service) -> impl Iterator<Item = &'a Task> + use<'a> {

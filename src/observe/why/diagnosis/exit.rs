@@ -8,6 +8,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::observe::log_errors::{abridged, earlier_cause};
 use crate::observe::reach::readable;
+use crate::observe::why::rollout;
 use crate::observe::words::docker_name_of;
 use crate::swarm::daemon::engine::{Container, ContainerState, Gap, Refusal};
 use crate::swarm::object::{RestartCondition, Service};
@@ -239,9 +240,11 @@ fn refused_start(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
         Refusal::OldFolder { old, new } => {
             Finding::error(t!(cause_old_data_folder, name, old, new)).advise(t!(next_pin_or_move_data, new))
         }
-        Refusal::LockLost => Finding::error(t!(cause_lock_lost, name))
-            .advise(t!(next_one_server))
-            .run(failure.service.and_then(|service| cx.update(service, "--update-order stop-first --force"))),
+        Refusal::LockLost => {
+            let flags = failure.service.and_then(|own| Some((own, rollout::stop_first_flags(cx.rollout(own)?, own))));
+            let finding = Finding::error(t!(cause_lock_lost, name)).advise(t!(next_one_server));
+            finding.run(flags.and_then(|(service, flags)| cx.update(service, &flags)))
+        }
         Refusal::OtherVersion => Finding::error(t!(cause_data_version, name)).advise(t!(next_migrate_data)),
         Refusal::NotEmpty => Finding::error(t!(cause_folder_not_empty, name)).advise(t!(next_empty_folder)),
         Refusal::Setting => Finding::error(t!(cause_setting_rejected, name)).advise(t!(next_correct_setting)),

@@ -6,7 +6,7 @@ use super::replicas;
 use super::request::{diagnose, is_lost, is_target};
 use crate::engine::Time;
 use crate::i18n::t;
-use crate::swarm::object::{Mode, Service, UpdateOrder};
+use crate::swarm::object::{Mode, Service};
 use crate::swarm::world::RequestTrace;
 
 /// The service at which a request failed, behind any proxies and callers.
@@ -33,10 +33,13 @@ pub(super) fn stop_first(cx: &Context<'_>, service: &Service, at: Time) -> Optio
     let (status, Mode::Replicated { replicas }) = (service.update_status.as_ref()?, service.spec.mode) else {
         return None;
     };
-    let update = service.spec.update;
-    let stops_all = update.parallelism == 0 || update.parallelism >= u64::from(replicas);
+    let rollout = cx.release(service)?.rollout_at(at);
+    let stops_all = rollout.config.parallelism == 0 || rollout.config.parallelism >= u64::from(replicas);
     let is_during = status.started_at <= at && status.completed_at.is_none_or(|end| at <= end);
-    let finding = Finding::note(t!(cause_stop_first_gap, service = service.name())).advise(t!(next_start_first));
-    (is_during && stops_all && update.order == UpdateOrder::StopFirst)
-        .then(|| finding.run(cx.update(service, "--update-order start-first")))
+    if !is_during || !stops_all || rollout.starts_first() {
+        return None;
+    }
+    let kind = rollout.kind();
+    let finding = Finding::note(t!(cause_stop_first_gap, service = service.name(), kind)).advise(t!(next_start_first));
+    Some(Finding { is_past: true, ..finding }.run(cx.update(service, &format!("--{kind}-order start-first"))))
 }

@@ -10,7 +10,7 @@ use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::storage::{DataMount, Scope};
 use crate::swarm::network::path::RequestSource;
-use crate::swarm::object::{Mode, Service, UpdateState};
+use crate::swarm::object::{Mode, Service};
 use crate::swarm::requests::table::SentRequest;
 use crate::swarm::world::{Probe, ProbeResult, Prober};
 use std::collections::{BTreeMap, BTreeSet};
@@ -220,8 +220,7 @@ fn has_earlier_tasks(cx: &Context<'_>, name: &str) -> bool {
 
 fn has_task_trouble(cx: &Context<'_>, name: &str) -> bool {
     let Some(service) = cx.service(name) else { return false };
-    let update = service.update_status.as_ref().map(|status| status.state);
-    matches!(update, Some(UpdateState::Paused | UpdateState::RollbackPaused))
+    cx.is_paused(service)
         || replicas::unsettled(cx, service).is_some()
         || service::task_findings(cx, service, &|_| true).iter().any(|finding| finding.severity == Severity::Error)
 }

@@ -3,14 +3,13 @@
 use super::context::Context;
 use super::finding::{Finding, some_of};
 use super::replicas::Replicas;
-use super::{change, names, node, ports};
+use super::{change, names, node, ports, update};
 use crate::i18n::{Text, t};
+use crate::observe::release::{Progress, Rollout};
 use crate::observe::why::rollout::is_outdated;
 use crate::observe::words::docker_name_of;
 use crate::shell::absolute;
-use crate::swarm::object::{
-    FailureAction, Mode, NodeState, Service, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState,
-};
+use crate::swarm::object::{FailureAction, Mode, NodeState, Service, Task, TaskState, UpdateConfig, UpdateOrder};
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::Host;
 use crate::swarm::world::edits::{Edit, Edited};
@@ -31,12 +30,9 @@ fn unlisted_setting(cx: &Context<'_>, service: &Service, cause: Text, field: &st
 }
 
 /// The settings of the update or rollback that is under way, and the word with which their flags start.
-fn rollout(service: &Service) -> Option<(UpdateConfig, &'static str)> {
-    match service.update_status.as_ref()?.state {
-        UpdateState::Updating => Some((service.spec.update, "update")),
-        UpdateState::RollbackStarted => Some((service.spec.rollback, "rollback")),
-        _ => None,
-    }
+fn rollout(cx: &Context<'_>, service: &Service) -> Option<(UpdateConfig, &'static str)> {
+    let rollout = cx.rollout(service)?;
+    rollout.is_running().then(|| (rollout.config, rollout.kind()))
 }
 
 /// How many replicas a rollout replaces at a time.
@@ -57,7 +53,7 @@ fn creation_reason(cx: &Context<'_>, task: &Task) -> Option<ChangeReason> {
 
 /// An update has stopped tasks whose replacements do not run yet.
 pub(super) fn stops_first(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let (config, kind) = rollout(service).filter(|(config, _)| config.order == UpdateOrder::StopFirst)?;
+    let (config, kind) = rollout(cx, service).filter(|(config, _)| config.order == UpdateOrder::StopFirst)?;
     let mut coming =
         cx.tasks(service).filter(|task| task.desired <= TaskState::Running && task.status.state < TaskState::Running);
     coming.find(|task| creation_reason(cx, task) == Some(ChangeReason::Update))?;
@@ -69,7 +65,7 @@ pub(super) fn stops_first(cx: &Context<'_>, service: &Service) -> Option<Finding
 
 /// An update runs a new task beside an old one.
 pub(super) fn starts_first(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let (config, kind) = rollout(service).filter(|(config, _)| config.order == UpdateOrder::StartFirst)?;
+    let (config, kind) = rollout(cx, service).filter(|(config, _)| config.order == UpdateOrder::StartFirst)?;
     let running = alive(cx, service).len();
     let cause = t!(cause_starts_first, service = service.name(), kind, running, parallelism = config.parallelism);
     (running > Replicas::of(cx, service)?.desired).then(|| setting(cx, service, cause))
@@ -148,27 +144,27 @@ fn failed_task<'a>(cx: &Context<'a>, service: &Service) -> Option<&'a Task> {
 
 /// What an update did about the failure of its tasks, unless it rolled back.
 pub(super) fn failure_action(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let config = service.spec.update;
+    service.update_status.as_ref()?;
+    let Rollout { config, progress, .. } = cx.rollout(service).filter(|rollout| !rollout.is_rollback)?;
     let name = service.name();
     let ratio = f32::from_bits(config.max_failure_ratio_bits).to_string();
-    let cause = match service.update_status.as_ref()?.state {
-        UpdateState::Paused if config.failure_action == FailureAction::Pause => t!(cause_action_pause, service = name),
+    let cause = match progress {
+        Progress::Paused if config.failure_action == FailureAction::Pause => t!(cause_action_pause, service = name),
+        Progress::Paused => return None,
         _ if failed_task(cx, service).is_none() => return None,
-        UpdateState::Updating | UpdateState::Completed if config.failure_action == FailureAction::Continue => {
-            t!(cause_action_continue, service = name)
-        }
-        UpdateState::Updating | UpdateState::Completed if config.max_failure_ratio_bits != 0 => {
+        _ if config.failure_action == FailureAction::Continue => t!(cause_action_continue, service = name),
+        _ if config.max_failure_ratio_bits != 0 => {
             t!(cause_failures_tolerated, service = name, ratio, monitor = config.monitor)
         }
-        UpdateState::Completed => t!(cause_monitor_over, service = name, monitor = config.monitor),
-        _ => return None,
+        Progress::Ended => t!(cause_monitor_over, service = name, monitor = config.monitor),
+        Progress::Running => return None,
     };
     Some(setting(cx, service, cause))
 }
 
 /// A rollout is still under way, and no task is in its way.
 pub(super) fn pace(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let (UpdateConfig { parallelism, delay, monitor, .. }, kind) = rollout(service)?;
+    let (UpdateConfig { parallelism, delay, monitor, .. }, kind) = rollout(cx, service)?;
     if cx.tasks(service).any(|task| !is_outdated(task, service) && task.status.err.is_some()) {
         return None;
     }
@@ -181,7 +177,10 @@ pub(super) fn pace(cx: &Context<'_>, service: &Service) -> Option<Finding> {
 
 /// An update has completed, because Swarm saw no task fail.
 pub(super) fn completed(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let status = service.update_status.as_ref().filter(|status| status.state == UpdateState::Completed)?;
+    let status = service.update_status.as_ref()?;
+    if !update::has_completed(cx, service) {
+        return None;
+    }
     let time = status.completed_at.filter(|time| cx.focus.covers(*time))?;
     let has_check = cx.running(service).first()?.1.health.is_some();
     let cause = t!(cause_update_completed, service = service.name(), time, has_check);

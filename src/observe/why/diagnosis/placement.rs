@@ -7,6 +7,7 @@ use super::{caution, data, membership, node};
 use crate::i18n::{Text, t};
 use crate::observe::decision::{self, Placement};
 use crate::observe::why::explanation::Line;
+use crate::observe::why::rollout;
 use crate::observe::why::{RejectedNode, pending, queue};
 use crate::observe::words::docker_name_of;
 use crate::observe::{WorldView, nearest};
@@ -114,8 +115,10 @@ fn start_first_deadlock(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Findi
         () if error.contains("max replicas") => t!(cause_held_slot),
         () => t!(cause_held_resources),
     };
-    let finding = Finding::error(t!(cause_pending_start_first, task = pending.name, held));
-    Some(finding.advise(t!(next_stop_first)).run(cx.update(pending.service, "--update-order stop-first --force")))
+    let rollout = cx.rollout(pending.service)?;
+    let flags = rollout::stop_first_flags(rollout, pending.service);
+    let finding = Finding::error(t!(cause_pending_start_first, task = pending.name, held, kind = rollout.kind()));
+    Some(finding.advise(t!(next_stop_first)).run(cx.update(pending.service, &flags)))
 }
 
 fn not_retried(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
@@ -341,7 +344,7 @@ fn underused<'a>(
     service: &Service,
     only: Option<&Host>,
 ) -> Option<(&'a Node, usize, &'a Node, usize)> {
-    let is_settled = service.update_status.as_ref().is_none_or(|status| status.completed_at.is_some());
+    let is_settled = !cx.is_rolling_out(service) && !cx.is_paused(service);
     let is_spread = cx.world.env.policy == Policy::Swarm && service.spec.task.preferences.is_empty();
     if !matches!(service.spec.mode, Mode::Replicated { .. }) || !is_settled || !is_spread {
         return None;

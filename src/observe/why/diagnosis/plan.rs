@@ -86,6 +86,12 @@ pub(super) fn changed_services<'a>(cx: &Context<'a>, line: &str) -> Vec<&'a Serv
     changes.map(|update| update.service).collect()
 }
 
+/// The services whose previous spec a line overwrites.
+pub(super) fn updated_services<'a>(cx: &Context<'a>, line: &str) -> Vec<&'a Service> {
+    let updates = line.split("; ").filter(|command| !command.contains("service rollback"));
+    updates.filter_map(|command| Some(Update::of(cx, command)?.service)).collect()
+}
+
 /// A single command that changes a service.
 struct Update<'a> {
     service: &'a Service,

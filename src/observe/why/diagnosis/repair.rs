@@ -10,6 +10,7 @@ use super::plan::{self, Plan};
 use super::search::Search;
 use super::status::Serving;
 use super::trial::{Abort, Sandbox, Trial, Trials};
+use super::update;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::swarm::world::FaultRole;
@@ -130,9 +131,15 @@ fn own_candidate<'a>(search: &Search<'a>, finding: &Finding) -> Option<Candidate
 
 /// Tries a command that is not known to repair anything, and withdraws it if it fails or does lasting harm.
 fn checked(search: &mut Search<'_>, now: &Assessment, finding: Finding) -> Finding {
-    let Some(Candidate { command, advice, .. }) = own_candidate(search, &finding) else { return finding };
-    let finding = finding.instead(advice, command.clone());
+    let Some(Candidate { mut command, mut advice, .. }) = own_candidate(search, &finding) else { return finding };
     let trials = search.trials;
+    // An update that repairs nothing would leave a failing spec as the one to roll back to.
+    let mut updated = plan::updated_services(trials.cx, &command).into_iter();
+    if let Some(rollback) = updated.find_map(|service| update::way_back(trials.cx, service)) {
+        command = rollback;
+        advice = Some(t!(next_rollback));
+    }
+    let finding = finding.instead(advice, command.clone());
     trials.reserve();
     let earlier = search.take_trial(&command);
     let lacks_traffic = trials.is_overloaded && earlier.is_none();
@@ -160,7 +167,8 @@ fn checked(search: &mut Search<'_>, now: &Assessment, finding: Finding) -> Findi
     let Some(remaining) = remaining_causes(trials, &trial) else { return finding };
     // A failed attempt leaves the assessment with any change, whether or not that helps.
     let was_found = now.entries.iter().any(|entry| entry.finding.cause == finding.cause && !entry.is_attempt());
-    let is_gone = was_found && !remaining.contains(&message_id(&finding.cause));
+    // So does a finding about a past event.
+    let is_gone = was_found && !finding.is_past && !remaining.contains(&message_id(&finding.cause));
     let gain = trial.gain().or_else(|| is_gone.then(|| t!(trial_cause_gone, time = trial.length())));
     Finding { remaining: Some(remaining), ..finding }.observed(gain).observed(trial.cost())
 }

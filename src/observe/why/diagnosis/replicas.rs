@@ -8,7 +8,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::observe::words::docker_name_of;
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::object::{Availability, Mode, NodeState, Service, Task, TaskState, UpdateOrder, UpdateState};
+use crate::swarm::object::{Availability, Mode, NodeState, Service, Task, TaskState, UpdateOrder};
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
@@ -64,8 +64,7 @@ pub(super) fn unsettled(cx: &Context<'_>, service: &Service) -> Option<Finding> 
         TaskState::Running => task.desired > TaskState::Running && is_reachable(task),
         _ => task.desired <= TaskState::Running,
     };
-    let is_updating = (service.update_status.as_ref())
-        .is_some_and(|status| matches!(status.state, UpdateState::Updating | UpdateState::RollbackStarted));
+    let is_updating = cx.is_rolling_out(service);
     let is_short = running + finished_slots(cx, service) < desired;
     if !is_short && running <= desired && !is_updating && !cx.tasks(service).any(is_moving) {
         return None;

@@ -28,17 +28,18 @@ enum Suspicion {
     Starting,
 }
 
-/// The tasks of one slot, or of one node in a global service, oldest first.
+/// The tasks of one slot, or of one node in a global service, oldest first. The newest that is meant to run comes last.
 type Slot<'a> = Vec<&'a Task>;
 
 /// Everything that the rules find in a service.
 pub(super) fn findings(cx: &Context<'_>, service: &Service) -> Vec<Finding> {
     let mut findings = task_findings(cx, service, &|_| true);
     let has_error = findings.iter().any(|finding| finding.severity == Severity::Error);
-    let is_implied = |finding: &Finding| {
-        has_error && matches!(message_id(&finding.cause), "why_update_awaits_task" | "cause_update_paused")
-    };
-    findings.extend(shared_findings(cx, service).into_iter().filter(|finding| !is_implied(finding)));
+    let mut shared = shared_findings(cx, service);
+    if has_error {
+        shared.retain(|finding| !update::is_status(finding));
+    }
+    findings.extend(shared);
     findings
 }
 
@@ -72,7 +73,7 @@ pub(super) fn is_healthy(cx: &Context<'_>, service: &Service) -> bool {
         node::out_of_contact(cx, host).is_none()
             && cx.health(container).is_none_or(|health| health.failing_streak() == 0)
     });
-    let is_settled = service.update_status.as_ref().is_none_or(|status| status.completed_at.is_some());
+    let is_settled = !cx.is_rolling_out(service) && !cx.is_paused(service);
     wanted > 0 && running.len() == wanted && passes && is_settled
 }
 
@@ -107,7 +108,12 @@ fn slots<'a>(cx: &Context<'a>, service: &Service) -> Vec<Slot<'a>> {
     for task in cx.tasks(service).filter(|task| task.desired != TaskState::Remove && task.job_iteration == iteration) {
         slots.entry((task.slot, task.node.filter(|_| service.spec.mode.is_by_node()))).or_default().push(task);
     }
-    slots.values_mut().for_each(|slot| slot.sort_by_key(|task| (task.desired <= TaskState::Complete, task.key)));
+    for slot in slots.values_mut() {
+        // With start-first, an old task is meant to run too. It must not come between a new task and its predecessors.
+        if let Some(index) = slot.iter().rposition(|task| task.desired <= TaskState::Complete) {
+            slot[index..].rotate_left(1);
+        }
+    }
     slots.into_values().collect()
 }
 

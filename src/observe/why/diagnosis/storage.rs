@@ -365,16 +365,20 @@ pub(super) fn ignored_database(cx: &Context<'_>, service: &Service) -> Option<Fi
     Some(finding.advise(t!(next_restore_data_folder)).run(cx.inspect(service)))
 }
 
-/// A start-first update has made the old and the new server of a database clash over their lock.
+/// A start-first update or rollback has made the old and the new server of a database clash over their lock.
 pub(super) fn overlapping_update(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let starts_first = service.spec.api.update_config.as_ref().is_some_and(|config| config.order == "start-first");
-    if !starts_first || cx.running(service).len() != 1 {
+    let release = cx.release(service)?;
+    // The update may have clashed before Swarm rolled it back.
+    let update = release.rollout_at(release.record()?.requested_at);
+    let rollout = [update, release.rollout()].into_iter().find(|rollout| rollout.starts_first())?;
+    if cx.running(service).len() != 1 {
         return None;
     }
     let mut refusals = cx.tasks(service).filter_map(|task| cx.container_of(task)?.runtime.refusal);
     refusals.find(|refusal| matches!(refusal, Refusal::Locked | Refusal::LockLost))?;
-    let finding = Finding::error(t!(cause_update_overlaps, service = service.name())).harms(Level::AtRisk);
-    Some(finding.advise(t!(next_one_server)).run(cx.update(service, "--update-order stop-first")))
+    let kind = rollout.kind();
+    let finding = Finding::error(t!(cause_update_overlaps, service = service.name(), kind)).harms(Level::AtRisk);
+    Some(finding.advise(t!(next_one_server)).run(cx.update(service, &format!("--{kind}-order stop-first"))))
 }
 
 /// A server is creating its database.

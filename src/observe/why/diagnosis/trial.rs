@@ -10,7 +10,7 @@ use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::why::rollout::is_outdated;
-use crate::swarm::object::{Service, TaskState, UpdateState};
+use crate::swarm::object::{Service, TaskState};
 use crate::swarm::world::World;
 use std::cell::Cell;
 
@@ -268,9 +268,7 @@ fn services<'a>(cx: &'a Context<'a>, parts: &'a Parts) -> impl Iterator<Item = &
 /// Whether an update or a rollback is under way, and not stuck at a task that cannot start.
 fn is_updating(cx: &Context<'_>, service: &Service) -> bool {
     let mut new = cx.tasks(service).filter(|task| task.desired <= TaskState::Running && !is_outdated(task, service));
-    let state = service.update_status.as_ref().map(|status| status.state);
-    matches!(state, Some(UpdateState::Updating | UpdateState::RollbackStarted))
-        && new.all(|task| task.status.err.is_none())
+    cx.is_rolling_out(service) && new.all(|task| task.status.err.is_none())
 }
 
 fn has_just_failed(cx: &Context<'_>, service: &Service) -> bool {

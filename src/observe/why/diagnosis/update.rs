@@ -5,9 +5,10 @@ use super::context::Context;
 use super::finding::{Finding, Severity, message_id};
 use super::{change, failure};
 use crate::i18n::t;
+use crate::observe::release::{Progress, Release, ReleaseState};
 use crate::observe::why::rollout;
 use crate::swarm::api;
-use crate::swarm::object::{FailureAction, Service, Task, TaskState, UpdateOrder, UpdateState};
+use crate::swarm::object::{FailureAction, Service, Task, TaskState, UpdateState};
 use crate::swarm::world::record::TraceEvent;
 
 /// Whether two specs differ by no more than `--force`.
@@ -17,18 +18,17 @@ pub(super) fn is_same_spec(one: &api::TaskSpec, other: &api::TaskSpec) -> bool {
 
 /// Says that a failing task has also stopped the service's update.
 pub(super) fn blocked_by(cx: &Context<'_>, service: &Service, finding: Finding) -> Finding {
-    let Some(status) = service.update_status.as_ref().filter(|_| finding.severity == Severity::Error) else {
+    let Some(rollout) = cx.rollout(service) else { return finding };
+    if finding.severity != Severity::Error || finding.lead.is_some() {
         return finding;
-    };
-    let is_rollback = !matches!(status.state, UpdateState::Updating | UpdateState::Paused | UpdateState::Completed);
-    match status.state {
-        _ if finding.lead.is_some() => finding,
-        _ if is_rollback && has_failed_before(cx, service, &service.spec.task.api) => {
+    }
+    match rollout.progress {
+        _ if rollout.is_rollback && has_failed_before(cx, service, &service.spec.task.api) => {
             finding.after(t!(cause_rollback_to_failed))
         }
-        UpdateState::Paused => finding.after(t!(cause_update_paused_by)),
-        UpdateState::RollbackPaused => finding.after(t!(cause_rollback_paused_by)),
-        UpdateState::Updating if message_id(&finding.cause).starts_with("cause_pending") => {
+        Progress::Paused if rollout.is_rollback => finding.after(t!(cause_rollback_paused_by)),
+        Progress::Paused => finding.after(t!(cause_update_paused_by)),
+        Progress::Running if !rollout.is_rollback && message_id(&finding.cause).starts_with("cause_pending") => {
             finding.after(t!(cause_update_waits))
         }
         _ => finding,
@@ -44,10 +44,27 @@ fn has_failed_before(cx: &Context<'_>, service: &Service, spec: &api::TaskSpec) 
     paused.is_some()
 }
 
+/// Whether the last update ran to its end, and was not rolled back.
+pub(super) fn has_completed(cx: &Context<'_>, service: &Service) -> bool {
+    let Some(rollout) = cx.rollout(service) else { return false };
+    service.update_status.is_some() && !rollout.is_rollback && rollout.progress == Progress::Ended
+}
+
+/// The command that returns from a release which is failing, if only its previous spec is known to work. Any update
+/// would overwrite that spec.
+pub(super) fn way_back(cx: &Context<'_>, service: &Service) -> Option<String> {
+    cx.release(service)?.failed_task(cx.world)?;
+    let previous = &service.previous_spec.as_ref()?.task.api;
+    if is_same_spec(previous, &service.spec.task.api) || has_failed_before(cx, service, previous) {
+        return None;
+    }
+    cx.manager(&format!("docker service rollback -d {}", service.name()))
+}
+
 /// Says that the update which brought a failing task had already completed, and so took no failure action.
 pub(super) fn after_monitor(cx: &Context<'_>, service: &Service, task: &Task, finding: Finding) -> Finding {
     let (config, spec) = (service.spec.update, &service.spec.task.api);
-    let is_complete = service.update_status.as_ref().is_some_and(|status| status.state == UpdateState::Completed);
+    let is_complete = has_completed(cx, service);
     let has_changed = service.previous_spec.as_ref().is_some_and(|previous| !is_same_spec(&previous.task.api, spec));
     let is_old_failure = |old: &Task| rollout::is_outdated(old, service) && old.status.state == TaskState::Failed;
     let applies = is_complete
@@ -69,11 +86,7 @@ pub(super) fn after_monitor(cx: &Context<'_>, service: &Service, task: &Task, fi
 
 /// A Pending task has an earlier spec, and an update or a rollback has yet to replace it.
 pub(super) fn replaces_pending(cx: &Context<'_>, service: &Service, task: &Task) -> Option<Finding> {
-    let rollback = match service.update_status.as_ref()?.state {
-        UpdateState::RollbackStarted => true,
-        UpdateState::Updating => false,
-        _ => return None,
-    };
+    let rollback = cx.rollout(service).filter(|rollout| rollout.is_running())?.is_rollback;
     let finding =
         Finding::note(t!(cause_replacing_pending)).after(t!(cause_under_way, service = service.name(), rollback));
     (!is_same_spec(&task.spec.api, &service.spec.task.api)).then(|| finding.run(cx.list_tasks(service)))
@@ -88,47 +101,58 @@ pub(super) fn skipped(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     Some(finding.harmless().run(cx.list_tasks(service)))
 }
 
-/// Whether a service's last rollback followed a failed update, as opposed to a command.
-fn has_rolled_back_itself(cx: &Context<'_>, service: &Service) -> bool {
-    let events = cx.history.records.iter().rev().map(|record| &record.what);
-    let mut starts = events.filter_map(|event| match event {
-        TraceEvent::Service { name, update: Some((UpdateState::RollbackStarted, message)), .. }
-            if name == service.name() =>
-        {
-            Some(message)
-        }
-        _ => None,
-    });
-    starts.next().is_some_and(|message| message.contains("due to failure"))
-}
-
 /// An update that is paused, was rolled back, or is still in progress.
 pub(super) fn status(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let (status, name) = (service.update_status.as_ref()?, service.name());
-    let message = [&*status.message];
-    Some(match status.state {
-        UpdateState::Completed => return None,
-        UpdateState::Paused | UpdateState::RollbackPaused => {
-            let finding = Finding::warning(t!(cause_update_paused, service = name)).quote(t!(evidence_status), message);
-            finding.advise(t!(next_resume_update)).run(cx.update(service, "--force"))
-        }
-        UpdateState::RollbackStarted | UpdateState::RollbackCompleted if has_rolled_back_itself(cx, service) => {
-            let mut failed: Vec<&Task> = cx.tasks(service).filter(|task| rollout::is_outdated(task, service)).collect();
-            failed.sort_by_key(|task| std::cmp::Reverse(task.key));
-            let lead = t!(cause_rolled_back, service = name);
-            let reason = failed.into_iter().find_map(|task| failure::diagnose(cx, service, task));
-            let finding = match reason.filter(|finding| finding.severity == Severity::Error) {
-                Some(finding) => finding.after(lead).rated(Severity::Warning),
-                None => Finding::warning(lead).run(cx.list_tasks(service)),
-            };
-            finding.observed(change::was_last_deployed(cx, service).then(|| t!(next_correct_stack_file)))
-        }
-        _ => {
+    let release = cx.release(service)?;
+    let rollout = release.rollout();
+    match (rollout.progress, release.state()) {
+        (Progress::Paused, _) => Some(paused(cx, service, release)),
+        (_, ReleaseState::RolledBack) => Some(rolled_back(cx, service, release)),
+        (Progress::Running, _) => {
             let finding = Finding::note(rollout::update_wait_note(cx.world, service)?);
-            let overlaps =
-                status.state == UpdateState::Updating && service.spec.update.order == UpdateOrder::StartFirst;
+            let overlaps = !rollout.is_rollback && rollout.starts_first();
             let finding = finding.fact(overlaps.then(|| t!(evidence_tasks_overlap)));
-            finding.harms(Level::Changing).run(cx.list_tasks(service))
+            Some(finding.harms(Level::Changing).run(cx.list_tasks(service)))
         }
-    })
+        (Progress::Ended, _) => None,
+    }
+}
+
+/// Whether a finding only says that a rollout is paused or waits. The error of a task then says more.
+pub(super) fn is_status(finding: &Finding) -> bool {
+    let is_pause = finding.severity == Severity::Warning && finding.lead == Some(t!(cause_update_paused_by));
+    is_pause || finding.is("why_update_awaits_task") || finding.is("cause_update_paused")
+}
+
+/// Why the task that stopped a release failed, if a rule knows.
+fn reason(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<Finding> {
+    let finding = failure::diagnose(cx, service, release.failed_task(cx.world)?)?;
+    (finding.severity == Severity::Error).then(|| finding.rated(Severity::Warning))
+}
+
+fn paused(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Finding {
+    let finding = match reason(cx, service, release) {
+        Some(finding) if !release.rollout().is_rollback => finding.after(t!(cause_update_paused_by)),
+        _ => {
+            let status = service.update_status.iter().map(|status| &*status.message);
+            let finding = Finding::warning(t!(cause_update_paused, service = service.name()));
+            let error = release.error(cx.world).map(|text| t!(answer_sentence, text));
+            finding.fact(error).quote(t!(evidence_status), status)
+        }
+    };
+    match way_back(cx, service) {
+        Some(command) => finding.instead(t!(next_rollback), command),
+        None => finding.instead(t!(next_resume_update), cx.update(service, "--force")),
+    }
+}
+
+fn rolled_back(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Finding {
+    let lead = t!(cause_rolled_back, service = service.name());
+    let finding = match (reason(cx, service, release), release.error(cx.world)) {
+        (Some(finding), _) => finding.after(lead),
+        (None, Some(text)) => Finding::warning(t!(answer_sentence, text)).after(lead).run(cx.list_tasks(service)),
+        (None, None) => Finding::warning(lead).run(cx.list_tasks(service)),
+    };
+    let finding = Finding { is_past: true, ..finding };
+    finding.observed(change::was_last_deployed(cx, service).then(|| t!(next_correct_stack_file)))
 }
