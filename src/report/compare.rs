@@ -10,6 +10,7 @@ pub use data::{csv, from_json, json};
 pub(crate) use terminal::summary;
 pub use terminal::text;
 
+use super::restarts::some_of;
 use super::warnings::WarningReport;
 use crate::i18n::Locale;
 use crate::markup;
@@ -18,6 +19,7 @@ use answer::Answer;
 use chart::{Chart, Evidence, difference, value, variant_name};
 use curves::Curves;
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// With fewer seeds, intervals of skewed metrics are noticeably too narrow.
 const ADVISED_SEEDS: usize = 30;
@@ -64,8 +66,8 @@ pub fn github_annotations(comparison: &Comparison) -> String {
     super::ci::annotations(&comparison.scenario, &comparison.file, checks)
 }
 
-/// One sentence for each measure that some runs lack, and for checks that did not pass. Such runs still count in the
-/// other means.
+/// One sentence for each measure that some runs lack, for checks that did not pass, and for releases that did not arrive.
+/// Such runs still count in the other means.
 pub fn caveats(comparison: &Comparison) -> Vec<String> {
     let runs = comparison.runs().count();
     let mut caveats = Vec::new();
@@ -85,7 +87,24 @@ pub fn caveats(comparison: &Comparison) -> Vec<String> {
             ));
         }
     }
+    caveats.extend(failed_releases(comparison));
     caveats
+}
+
+/// Names the variants in which a release did not arrive. Such a variant often looks best, because it replaced no task.
+fn failed_releases(comparison: &Comparison) -> Option<String> {
+    let seeds = comparison.samples().count();
+    let mut counts = Vec::new();
+    for (variant, name) in variant_names(comparison).into_iter().enumerate() {
+        let failing = comparison.samples().filter(|(_, samples)| !samples[variant].failed_releases.is_empty());
+        if let count @ 1.. = failing.count() {
+            counts.push(format!("{name} ({count} of {seeds} seeds)"));
+        }
+    }
+    let services = BTreeSet::from_iter(comparison.runs().flat_map(|run| run.failed_releases.keys()));
+    let [services, variants] = [some_of(services), some_of(&counts)];
+    (!counts.is_empty())
+        .then(|| format!("A release of {services} did not arrive with {variants}. Those runs count in every mean."))
 }
 
 /// How to read the charts.

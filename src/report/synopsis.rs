@@ -57,10 +57,10 @@ impl Synopsis {
         let world = outcome.session.world();
         let mut events = commands(outcome);
         let faults: Vec<Time> = events.iter().map(|(at, _)| *at).collect();
-        events.extend(reactions::to_desired_state(world, verdicts));
+        events.extend(reactions::to_desired_state(world, verdicts, &outcome.missed_releases));
         let mut causes: Vec<Time> = events.iter().map(|(at, _)| *at).collect();
         causes.sort();
-        events.extend(reactions::of_cluster(world, verdicts, &causes));
+        events.extend(reactions::of_cluster(world, verdicts, &outcome.missed_releases, &causes));
         let restarts = RestartLoops::of(world);
         events.extend(reactions::of_tasks(world, &restarts, &causes));
         let changes = world.env.databases.changes.values();

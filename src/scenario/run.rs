@@ -9,10 +9,12 @@ pub(crate) mod doubts;
 pub(crate) mod evidence;
 mod execution;
 pub(crate) mod faults;
+mod intent;
 pub(crate) mod ledger;
 pub(crate) mod margins;
 pub(crate) mod notes;
 mod rehearsal;
+pub(crate) mod releases;
 mod retry;
 mod runner;
 pub(crate) mod verdicts;
@@ -106,6 +108,7 @@ pub struct Outcome {
     held_at: Vec<Option<Time>>,
     /// The steps that ran again because a random fault had interrupted them.
     pub(crate) retries: Vec<retry::Retry>,
+    pub(crate) missed_releases: Vec<releases::MissedRelease>,
     /// `None` unless the run [recorded them](Execution::with_verdicts).
     pub(crate) verdicts: Option<verdicts::VerdictLog>,
 }

@@ -32,6 +32,7 @@ pub(crate) enum WarningKind {
     UncountedContainers,
     FailingBackend,
     UnforwardedLoad,
+    FailedRelease,
 }
 
 impl WarningKind {
@@ -77,6 +78,7 @@ impl WarningKind {
             Self::UncountedContainers => "a check left out running containers",
             Self::FailingBackend => "a check left out a failing backend",
             Self::UnforwardedLoad => "a load reached no backend",
+            Self::FailedRelease => "a release did not arrive",
         }
     }
 
@@ -103,6 +105,7 @@ impl WarningKind {
             Self::UnforwardedLoad => {
                 "a load follows no redirect; if you test the proxy's own response, set accept = [\"unforwarded_load\"]"
             }
+            Self::FailedRelease => "correct the release; if it is meant to fail, check services[NAME].release",
             Self::IdleLoad => "start it earlier, or increase `duration`",
             Self::NoFaults => "shorten `every`, or choose kinds of fault that apply to this cluster",
             Self::NoData => "check its names and times; to require an empty list, compare its size() with 0",

@@ -65,6 +65,7 @@ pub fn json(comparison: &Comparison) -> Value {
                 "incomplete": each(&|run| incomplete(comparison, run).into()),
                 "fingerprints": each(&|run| json!(run.fingerprint)),
                 "workloads": each(&|run| by_workload(comparison, &|column| run.reading(column).value.into())),
+                "failed_releases": each(&|run| json!(run.failed_releases)),
             })
         }
         Err(error) => json!({"seed": seed, "error": error}),
@@ -149,6 +150,7 @@ fn read_sample(comparison: &Comparison, result: &Value, variant: usize) -> Optio
     let mut sample = Sample {
         warnings: Deserialize::deserialize(field("warnings")).ok()?,
         fingerprint: Deserialize::deserialize(field("fingerprints")).ok()?,
+        failed_releases: Option::deserialize(field("failed_releases")).ok()?.unwrap_or_default(),
         measures: comparison.measures.iter().map(|measure| number("measures", &measure.name)).collect::<Option<_>>()?,
         ..Sample::default()
     };
@@ -182,6 +184,8 @@ pub fn csv(comparison: &Comparison) -> String {
         header.push(if header.contains(key) { format!("vary.{key}") } else { text_cell(key) });
     }
     header.extend(later.iter().map(|column| comparison.key(*column)));
+    let has_failed_release = comparison.runs().any(|run| !run.failed_releases.is_empty());
+    header.extend(has_failed_release.then(|| "failed_releases".to_owned()));
     let mut rows = vec![header];
     for (seed, samples) in comparison.samples() {
         for (variant, sample) in (0..comparison.variants()).zip(samples) {
@@ -191,6 +195,10 @@ pub fn csv(comparison: &Comparison) -> String {
             row.push(incomplete(comparison, sample).join(";"));
             row.extend(comparison.grid.settings(comparison.point(variant)).map(|(_, value)| text_cell(value)));
             row.extend(later.iter().copied().map(value));
+            if has_failed_release {
+                let releases = sample.failed_releases.iter().map(|(service, state)| format!("{service}={state}"));
+                row.push(text_cell(&Vec::from_iter(releases).join(";")));
+            }
             rows.push(row);
         }
     }

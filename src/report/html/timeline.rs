@@ -3,6 +3,7 @@
 use super::assessment;
 use super::chart::{bar, lane, percent, tick};
 use crate::engine::{Duration, Time};
+use crate::observe::release::traced_state;
 use crate::observe::{Root, View, WorldView};
 use crate::scenario::run::{Execution, Options};
 use crate::scenario::{Outcome, Plan};
@@ -192,8 +193,10 @@ fn fault_style(fault: &Fault) -> Option<Style> {
 fn update_lanes(world: &World, axis: Axis) -> Vec<Value> {
     let mut services: BTreeMap<&str, Vec<(Time, UpdateState, &str)>> = BTreeMap::new();
     for record in world.env.trace.iter() {
-        if let TraceEvent::Service { name, update: Some((state, message)), .. } = &record.what {
-            services.entry(name).or_default().push((record.at, *state, message));
+        if let TraceEvent::Service { name, update: Some((_, message)), .. } = &record.what
+            && let Some(state) = traced_state(world, record)
+        {
+            services.entry(name).or_default().push((record.at, state, message));
         }
     }
     let bars = |changes: &[(Time, UpdateState, &str)]| {

@@ -1,10 +1,13 @@
 //! What Swarm did in a run, read from the trace: the changes of services, nodes, leaders and tasks.
 
-use super::{Event, clipped, has_cause_between};
+use super::{Event, MAX_ITEM_CHARS, clipped, has_cause_between};
 use crate::engine::{Duration, Time};
 use crate::observe::events::TaskEvent;
+use crate::observe::log_errors::abridged;
+use crate::observe::release::traced_state;
 use crate::observe::words::mention;
 use crate::report::restarts::{RestartLoops, some_of};
+use crate::scenario::run::releases::MissedRelease;
 use crate::scenario::run::verdicts::VerdictLog;
 use crate::swarm::object::{NodeState, UpdateState};
 use crate::swarm::world::World;
@@ -49,8 +52,17 @@ fn grouped(mut changes: Vec<Change>, causes: &[Time]) -> Vec<Event> {
     events
 }
 
+/// A service's name, and the error for which Swarm stopped its update at this time.
+fn with_error(service: &str, at: Time, missed: &[MissedRelease]) -> String {
+    let release = missed.iter().find(|it| it.at == at && it.state.has_failed() && **it.service.name() == *service);
+    match release.and_then(|release| release.error.as_ref()) {
+        Some(error) => format!("{service} ({})", abridged(error, MAX_ITEM_CHARS)),
+        None => service.to_owned(),
+    }
+}
+
 /// The start of each update and rollback, and each change of a replica count or of a node's availability.
-pub(super) fn to_desired_state(world: &World, log: &VerdictLog) -> Vec<Event> {
+pub(super) fn to_desired_state(world: &World, log: &VerdictLog, missed: &[MissedRelease]) -> Vec<Event> {
     let mut changes = Vec::new();
     for (at, name, count) in &log.scales {
         changes.push(Change { at: *at, heading: format!("Scaled to {count}"), object: name.clone() });
@@ -63,7 +75,7 @@ pub(super) fn to_desired_state(world: &World, log: &VerdictLog) -> Vec<Event> {
                 changes.push(Change { at, heading: "Update started".into(), object });
             }
             TraceEvent::Service { name, update: Some((UpdateState::RollbackStarted, _)), .. } => {
-                changes.push(Change { at, heading: "Rollback started".into(), object: name.to_string() });
+                changes.push(Change { at, heading: "Rollback started".into(), object: with_error(name, at, missed) });
             }
             TraceEvent::Node { name, availability: Some(availability), joined: false, .. } => {
                 changes.push(Change { at, heading: format!("Set to {availability}"), object: name.to_string() });
@@ -75,8 +87,9 @@ pub(super) fn to_desired_state(world: &World, log: &VerdictLog) -> Vec<Event> {
 }
 
 /// Elections, changes of membership, the nodes that go Down and come back, and how updates end.
-pub(super) fn of_cluster(world: &World, log: &VerdictLog, causes: &[Time]) -> Vec<Event> {
+pub(super) fn of_cluster(world: &World, log: &VerdictLog, missed: &[MissedRelease], causes: &[Time]) -> Vec<Event> {
     let mut down = BTreeSet::new();
+    let mut update_states = BTreeMap::new();
     let mut stored_downs = log.downs.iter().peekable();
     let mut changes = Vec::new();
     for record in world.env.trace.iter().filter(|record| record.at >= Time::ZERO) {
@@ -92,18 +105,32 @@ pub(super) fn of_cluster(world: &World, log: &VerdictLog, causes: &[Time]) -> Ve
             TraceEvent::Node { name, joined: true, .. } => ("Joined the swarm", name),
             TraceEvent::Node { node, name, state: NodeState::Down, .. } if down.insert(node) => ("Marked Down", name),
             TraceEvent::Node { node, name, state: NodeState::Ready, .. } if down.remove(node) => ("Ready again", name),
-            TraceEvent::Service { name, update: Some((state, _)), .. } => match state {
-                UpdateState::Updating | UpdateState::RollbackStarted => continue,
-                UpdateState::Paused => ("Update paused", name),
-                UpdateState::Completed => ("Update completed", name),
-                UpdateState::RollbackPaused => ("Rollback paused", name),
-                UpdateState::RollbackCompleted => ("Rollback completed", name),
-            },
+            TraceEvent::Service { name, .. } => {
+                let state = traced_state(world, record);
+                // Docker may write the end of a rollback twice.
+                if update_states.insert(name, state) != Some(state)
+                    && let Some(heading) = state.and_then(ending)
+                {
+                    let object = with_error(name, record.at, missed);
+                    changes.push(Change { at: record.at, heading: heading.into(), object });
+                }
+                continue;
+            }
             _ => continue,
         };
         changes.push(Change { at: record.at, heading: heading.into(), object: name.to_string() });
     }
     grouped(changes, causes)
+}
+
+fn ending(state: UpdateState) -> Option<&'static str> {
+    match state {
+        UpdateState::Updating | UpdateState::RollbackStarted => None,
+        UpdateState::Paused => Some("Update paused"),
+        UpdateState::Completed => Some("Update completed"),
+        UpdateState::RollbackPaused => Some("Rollback paused"),
+        UpdateState::RollbackCompleted => Some("Rollback completed"),
+    }
 }
 
 /// Replacements that have started outside the restart `loops`, and tasks that find no node.

@@ -8,6 +8,7 @@ use crate::scenario::run::Options;
 use crate::scenario::{EndCondition, ExpectationOutcome, Measure, Outcome, Plan, Warning};
 use crate::swarm::world::World;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// A quantity that a comparison reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -98,6 +99,8 @@ pub struct Sample {
     /// `None` in results from release 993ca13, as is the fingerprint.
     pub(crate) warnings: Option<Vec<Warning>>,
     pub(crate) fingerprint: Option<String>,
+    /// The services whose release did not arrive, whether or not that was meant, each with what became of it.
+    pub(crate) failed_releases: BTreeMap<String, String>,
 }
 
 impl Sample {
@@ -160,9 +163,11 @@ impl Sampler {
         let world = run.session.world();
         let durations = plan.measures.iter().zip(&run.measured).filter(|(measure, _)| is_declared(measure));
         let durations = durations.map(|(_, measured)| measured.took().map(|took| rounded(seconds(took))));
+        let missed = run.missed_releases.iter();
         let mut sample = Sample {
             measures: durations.chain(run.observations.values.iter().copied()).collect(),
             warnings: run.observations.warnings.clone(),
+            failed_releases: missed.map(|it| (it.service.name().to_string(), it.state.name().to_owned())).collect(),
             fingerprint: Some(run.session.fingerprint().to_string()),
             ..Sample::default()
         };

@@ -3,6 +3,7 @@
 
 use super::doubts::{self, Doubt};
 use super::evidence::Review;
+use super::releases::MissedRelease;
 use crate::engine::Time;
 use crate::observe::WorldView;
 use crate::predicate::Claim;
@@ -259,6 +260,21 @@ impl<'a> Audit<'a> {
             let line = step.and_then(|step| self.line_of(step));
             self.warnings.add(kind, line, at, 1, reason);
         }
+    }
+
+    /// Warns about a release that the command at `line` made.
+    pub(super) fn release_missed(&mut self, line: Option<usize>, release: &MissedRelease) {
+        let subject = format!("{}: ", release.service.name());
+        let output = release.output.iter().map(|output| format!("\n{output}"));
+        let error = format!("{subject}{}{}", release.message(), String::from_iter(output));
+        // One deployment can fail in several services.
+        let mut earlier = self.warnings.0.iter_mut();
+        if let Some(warning) = earlier.find(|it| (it.kind, it.line) == (WarningKind::FailedRelease, line))
+            && !warning.error.lines().any(|line| line.starts_with(&subject))
+        {
+            warning.error += &format!("\n{error}");
+        }
+        self.warnings.add(WarningKind::FailedRelease, line, release.at, 1, error);
     }
 
     fn report_failures(&mut self, run: &StepAudit, step: &Step) {

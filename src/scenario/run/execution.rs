@@ -136,6 +136,9 @@ impl<'a> Execution<'a> {
             }
         }
         let review = runner.review(plan, &session);
+        // A run that stopped early has had no time for its releases, and its checks no chance to expect anything.
+        let missed_releases = if broken.is_none() { runner.releases.finish(session.world()) } else { Vec::new() };
+        notes.extend(runner.judge_releases(plan, &review, &missed_releases));
         let warnings = runner.warnings(&Finished {
             review: &review,
             session: &session,
@@ -175,6 +178,7 @@ impl<'a> Execution<'a> {
             services_stayed_defined,
             held_at,
             retries: retries.log,
+            missed_releases,
             verdicts,
         }
     }

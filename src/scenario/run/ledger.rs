@@ -1,15 +1,16 @@
 //! What the commands and faults of a run did: the names that they used, and when they disturbed the cluster.
 
+use super::intent::ReleaseCommands;
 use crate::docker::command_named;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::observe::events::role_of;
 use crate::observe::{WorldView, nearest};
 use crate::predicate::{NameKind, TextTest};
-use crate::session::{CompletedCommand, Session};
+use crate::session::{CompletedCommand, Session, TerminalId};
 use crate::swarm::daemon::image::{familiar, repository, tagged, without_registry};
 use crate::swarm::world::{AnyFault, Fault, FaultRole};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// A fault, a repair, or a docker command that changes the cluster.
@@ -57,6 +58,9 @@ pub(crate) struct Ledger {
     changes: Vec<Disturbance>,
     /// The time, image and text of each `image` command.
     pub(super) image_commands: Vec<(Time, String, String)>,
+    pub(super) release_commands: ReleaseCommands,
+    /// When each terminal last ended a Docker command.
+    docker_ends: BTreeMap<TerminalId, Time>,
 }
 
 impl Ledger {
@@ -90,8 +94,10 @@ impl Ledger {
             Some((program, [image, _, ..])) if program == "image" && command.status == 0 => {
                 return self.image_commands.push((command.started(), image.clone(), words.join(" ")));
             }
-            _ => return,
+            _ => return self.release_commands.add_other(command, session.world().now()),
         };
+        self.release_commands.add_docker(name, command);
+        self.docker_ends.insert(command.terminal, session.world().now());
         let arguments = || arguments.iter().flat_map(|word| word.splitn(2, '='));
         let values = || arguments().filter(|word| !word.starts_with('-')).map(str::to_owned);
         match name {
@@ -245,6 +251,16 @@ impl Ledger {
         let has = |image: &str| leader.state.services.values().any(|service| &*service.spec.task.image == image);
         let mut containers = session.world().hosts().iter().flat_map(|host| host.engine.containers.values());
         has(&tagged(name)) && !has(name) && !containers.any(|container| &*container.image == name)
+    }
+
+    /// When a terminal last ended a Docker command. One that still runs ends now.
+    pub(super) fn last_docker_end(&self, terminal: TerminalId) -> Option<Time> {
+        self.docker_ends.get(&terminal).copied()
+    }
+
+    /// Whether an `image` command has changed this image since a time.
+    pub(super) fn redefines_image(&self, image: &str, since: Time) -> bool {
+        self.image_commands.iter().any(|(at, reference, _)| *at >= since && describes(reference, image))
     }
 
     /// Whether any command or service used an image that the definition for `reference` describes.

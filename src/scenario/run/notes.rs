@@ -11,6 +11,7 @@ pub(crate) enum NoteKind {
     EarlierWording,
     UncountedContainers,
     SlowElection,
+    FailedRelease,
 }
 
 /// A note on one check, measure or step in one run.
@@ -58,6 +59,10 @@ impl Note {
 
     pub(super) fn slow_election(line: Option<usize>, message: String) -> Self {
         Self { kind: NoteKind::SlowElection, line, subject: "[chaos]".into(), message, unknown_for: None }
+    }
+
+    pub(super) fn failed_release(service: &str, line: Option<usize>, message: String) -> Self {
+        Self { kind: NoteKind::FailedRelease, line, subject: service.into(), message, unknown_for: None }
     }
 
     pub(super) fn earlier_wording(subject: String, line: Option<usize>) -> Self {

@@ -4,12 +4,13 @@
 
 use super::ledger::DETECTION_TIME;
 use crate::engine::Time;
+use crate::observe::release::{Release, ReleaseState};
 use crate::scenario::chaos::settle::{Calm, POLL, check_managers};
 use crate::scenario::chaos::{Injection, can_interrupt};
 use crate::session::changes::{Change, Effect, Object};
 use crate::session::shell::parse_script;
 use crate::session::{CompletedCommand, Session, TerminalId, Unavailable};
-use crate::swarm::object::{TaskState, UpdateState};
+use crate::swarm::object::TaskState;
 use crate::swarm::world::World;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -270,11 +271,14 @@ fn completion(command: &CompletedCommand, object: &Object, world: &World) -> Opt
     let Some(service) = watched.filter(|service| !service.spec.mode.is_job()) else {
         return Some(Decision::Broken("its change was applied, but its result is not known"));
     };
-    match service.update_status.as_ref().map(|status| status.state) {
-        Some(UpdateState::Updating | UpdateState::RollbackStarted) => return None,
-        None | Some(UpdateState::Completed) => {}
-        Some(UpdateState::RollbackCompleted) if command.is("docker service rollback") => {}
-        Some(_) => return Some(Decision::Broken("its change was applied, but the update did not complete")),
+    let release = Release::of(state, service);
+    match release.state() {
+        _ if release.rollout().is_running() => return None,
+        ReleaseState::Arrived => {}
+        ReleaseState::UnderWay => return None,
+        ReleaseState::Paused | ReleaseState::RolledBack => {
+            return Some(Decision::Broken("its change was applied, but the update did not complete"));
+        }
     }
     let mut wanted = state.tasks_of_service(service.key).filter(|task| task.desired <= TaskState::Running);
     wanted.all(|task| task.status.state == TaskState::Running).then_some(Decision::Completed)

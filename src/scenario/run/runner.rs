@@ -12,6 +12,7 @@ use super::doubts::{self, Doubt, Relapse};
 use super::evidence::{Evidence, Review};
 use super::ledger::Ledger;
 use super::margins::{MarginTracker, Margins, RequestCounter};
+use super::releases::ReleaseLog;
 use super::retry::Retries;
 use crate::engine::{Duration, Time};
 use crate::observe::WorldView;
@@ -59,6 +60,7 @@ pub(super) struct Runner<'a> {
     /// The number of expectations without `sometimes`.
     required: usize,
     ledger: Ledger,
+    pub(super) releases: ReleaseLog,
     /// The world's revision when the expectations were last judged.
     revision: u64,
     /// For each expectation that was undecided at the end of its window, its explanation at that time.
@@ -143,6 +145,7 @@ impl<'a> Runner<'a> {
             marked_commands: 0,
             required: plan.expectations.len(),
             ledger: Ledger::default(),
+            releases: ReleaseLog::default(),
             schedule: timed.map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
             followers,
             check_times: judges
@@ -224,6 +227,7 @@ impl<'a> Runner<'a> {
                     self.update_checks(session, next_stop);
                 }
                 self.ledger.follow(session);
+                self.releases.follow(session.world());
                 if self.marked_commands != session.done() {
                     self.mark_requests(session);
                 }

@@ -8,6 +8,7 @@ mod equivalence;
 mod false_passes;
 mod fast_paths;
 mod incremental;
+mod missed_releases;
 #[cfg(feature = "mutants")]
 mod mutants;
 mod properties;

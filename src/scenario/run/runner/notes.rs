@@ -2,7 +2,10 @@
 
 use super::Runner;
 use crate::predicate::BlindSpotKind;
+use crate::scenario::run::evidence::Review;
+use crate::scenario::run::intent::Intent;
 use crate::scenario::run::notes::Note;
+use crate::scenario::run::releases::MissedRelease;
 use crate::scenario::warning::WarningKind;
 use crate::scenario::{ExpectationOutcome, Judge, Plan, StepRun, When};
 use crate::session::{Marker, Session, Transcript, Wording};
@@ -41,6 +44,33 @@ impl Runner<'_> {
                 *outcome = ExpectationOutcome::Unknown { reason };
             }
         }
+    }
+
+    /// Warns about each release that did not arrive, or returns a note if the scenario shows that this was meant.
+    pub(in crate::scenario::run) fn judge_releases(
+        &mut self,
+        plan: &Plan,
+        review: &Review<'_>,
+        releases: &[MissedRelease],
+    ) -> Vec<Note> {
+        let intent = Intent { plan, review, held_at: &self.held_at(), terminals: &self.terminals };
+        let mut notes: Vec<Note> = Vec::new();
+        for release in releases {
+            let line = intent.origin(release).and_then(|(step, request)| {
+                let script = &self.steps[step].run;
+                plan.lines.of_command(step, script, script.rfind(request.name).unwrap_or(0))
+            });
+            let service = release.service.name();
+            match intent.excuse(release) {
+                None => self.audit.release_missed(line, release),
+                // A step that repeats gets one note.
+                Some(_) if notes.iter().any(|note| note.line == line && *note.subject == **service) => {}
+                Some(excuse) => {
+                    notes.push(Note::failed_release(service, line, format!("{}; {excuse}", release.message())))
+                }
+            }
+        }
+        notes
     }
 
     /// Must be called before [`Self::values`].
