@@ -182,6 +182,7 @@ impl Baseline {
     /// Notes the published routes that only the previous version has. Removing one is taken to be deliberate, unless it
     /// leaves a proxy without any route while the backend stays.
     pub fn compare_routes(&mut self, before: &Self) {
+        self.keep_own_pages(before);
         let checks: Vec<&RouteCheck> = self.profiles.iter().flat_map(|profile| &profile.checks).collect();
         for old in before.profiles.iter().flat_map(|profile| &profile.checks) {
             if old.is_internal || old.verdict != Verdict::Served {
@@ -200,6 +201,21 @@ impl Baseline {
                 && !self.failed.contains_key(&old.service)
             {
                 self.untested.insert(Untested::route(Reason::Removed, old));
+            }
+        }
+    }
+
+    /// A server that begins to forward some paths of a port still has the clients of its own pages there.
+    fn keep_own_pages(&mut self, before: &Self) {
+        for old in before.profiles.iter().flat_map(|profile| &profile.checks) {
+            let Some(profile) = self.profiles.iter_mut().find(|it| it.service.name == old.service) else { continue };
+            let route_prefix = format!("{} for ", old.label);
+            let is_own_page = old.verdict == Verdict::Served && old.backends.is_empty() && !old.is_internal;
+            if is_own_page
+                && profile.checks.iter().any(|new| new.label.starts_with(&route_prefix))
+                && profile.checks.iter().all(|new| new.label != old.label)
+            {
+                profile.checks.push(old.clone());
             }
         }
     }

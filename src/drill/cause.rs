@@ -3,10 +3,9 @@
 use super::clients::addresses;
 use super::stack::{Service, Stack};
 use crate::i18n::Text;
-use crate::observe::log_errors::{abridged, earlier_cause};
+use crate::observe::log_errors::{abridged, last_error, probe_output};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::exec::is_standard_utility;
-use crate::swarm::requests::NOTICE;
 use crate::swarm::world::World;
 
 /// How the log of PostgreSQL 18 names a mount at the data folder of earlier versions.
@@ -45,7 +44,16 @@ fn mask_quotations(text: &mut Text, words: &[String]) {
 /// A clause that quotes the output of a failed health check, or else the last error in a container's log.
 pub(super) fn of(stack: &Stack, service: &Service, world: &World) -> Option<String> {
     let all = world.hosts().iter().flat_map(|host| host.engine.containers.values());
-    let mut containers = all.filter(|it| it.task().is_some_and(|task| *task.service_name == service.spec.name));
+    let containers = all.filter(|it| it.task().is_some_and(|task| *task.service_name == service.spec.name));
+    of_containers(&stack.services, service, containers)
+}
+
+/// Like [`of`], for some containers of the service.
+pub(super) fn of_containers<'a>(
+    stack: &[Service],
+    service: &Service,
+    mut containers: impl Iterator<Item = &'a Container> + Clone,
+) -> Option<String> {
     if let Some(refused) = containers.clone().find(|it| it.runtime.refusal.is_some() || has_removed_option(it)) {
         // The line is the simulator's own, so it has no password to mask.
         if let Some(error) = last_error(refused) {
@@ -56,7 +64,7 @@ pub(super) fn of(stack: &Stack, service: &Service, world: &World) -> Option<Stri
         let probe = probe_output(container).map(|output| ("its health check prints", output));
         probe.or_else(|| Some(("its log says", last_error(container)?)))
     })?;
-    let output = mask(&output.split_whitespace().collect::<Vec<_>>().join(" "), &arguments(&stack.services, service));
+    let output = mask(&output.split_whitespace().collect::<Vec<_>>().join(" "), &arguments(stack, service));
     Some(format!("{source}: {}", abridged(&output, MAX_QUOTED_CHARS)))
 }
 
@@ -65,23 +73,6 @@ fn has_removed_option(container: &Container) -> bool {
         .said
         .last()
         .is_some_and(|(_, line)| line.trim().ends_with("deprecated install configuration option found"))
-}
-
-fn probe_output(container: &Container) -> Option<String> {
-    let output = container.health.as_ref()?.failure_output()?;
-    output.lines().rfind(|line| !line.trim().is_empty() && !line.starts_with(NOTICE)).map(str::to_owned)
-}
-
-fn last_error(container: &Container) -> Option<String> {
-    let errors = container.said.iter().filter(|(stderr, text)| *stderr && !text.starts_with(NOTICE));
-    let lines = Vec::from_iter(errors.map(|(_, text)| text.trim()).filter(|line| !line.is_empty()));
-    let last = *lines.last()?;
-    // The first line of an image's own error names the problem, and the others give examples.
-    let required = &container.contents.requires_error;
-    if required.contains(last) {
-        return Some(required.clone());
-    }
-    Some(earlier_cause(&lines).map_or_else(|| last.to_owned(), |cause| format!("{cause} ... {last}")))
 }
 
 /// The words of its command and its health check that may be a password.

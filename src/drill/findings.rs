@@ -14,6 +14,7 @@ use super::measure::{Measurement, ServiceResult};
 use super::routes;
 use super::stack::Service;
 use crate::engine::Duration;
+use crate::observe::release::{Progress, ReleaseState};
 use std::collections::BTreeSet;
 
 /// The most unset variables that the advice for a failed deployment lists.
@@ -110,6 +111,8 @@ impl Finding {
         match self.id {
             "rollback-downtime" | "failed-requests" => Some("update-downtime"),
             "volume-left-behind" => Some("data-split"),
+            // Nothing hides that a change does not arrive, unless the new file does not even start on its own.
+            "update-stuck" if self.is_error() => Some("not-converged"),
             "update-stuck" => Some("concurrent-writers"),
             "volume-ownership" => Some("not-converged"),
             _ => None,
@@ -237,6 +240,9 @@ fn deploy_failed(drill: &Drill, error: &str) -> Finding {
 }
 
 fn of_service(drill: &Drill, experiment: &Experiment, service: &Service, result: &ServiceResult) -> Option<Finding> {
+    if experiment.kind == Kind::Change && !result.hosts_before.is_empty() && result.misses_release() {
+        return Some(missed_change(service, result));
+    }
     let change_failed = experiment.kind == Kind::Change && result.recovery.is_none();
     if !result.converged || change_failed {
         let cause = drill.failed.get(&service.name).and_then(Option::as_ref).map(|cause| format!("; {cause}"));
@@ -252,6 +258,17 @@ fn of_service(drill: &Drill, experiment: &Experiment, service: &Service, result:
     }
 }
 
+fn missed_change(service: &Service, result: &ServiceResult) -> Finding {
+    let outcome = match result.release {
+        ReleaseState::RolledBack => "Swarm rolls it back",
+        ReleaseState::Paused => "Swarm pauses its update",
+        ReleaseState::Arrived | ReleaseState::UnderWay => "its update is stuck",
+    };
+    let cause = result.release_error.as_deref().unwrap_or_else(|| reason(result));
+    let message = format!("does not get the change: {outcome}, because {cause}");
+    Finding { always_fails: Some(true), ..Finding::new("update-stuck", service, message) }
+}
+
 fn reason(result: &ServiceResult) -> &str {
     if result.problem.is_empty() { "its tasks do not become healthy in time" } else { &result.problem }
 }
@@ -261,9 +278,18 @@ fn should_stay_up(service: &Service) -> bool {
     !service.fails_from_start && !service.is_single_writer() && !service.role.auxiliary
 }
 
+/// Docker's state of an update, unless that would hide what became of it.
+fn update_state(result: &ServiceResult) -> String {
+    match (result.release, result.progress) {
+        (ReleaseState::RolledBack, Progress::Ended) => "state rollback_completed".into(),
+        (ReleaseState::UnderWay, Progress::Ended) => "its old tasks keep running".into(),
+        _ => format!("state {}", result.update_state),
+    }
+}
+
 fn update(service: &Service, result: &ServiceResult) -> Option<Finding> {
-    if !matches!(result.update_state.as_str(), "" | "completed") {
-        let message = format!("does not finish its update (state {}): {}", result.update_state, reason(result));
+    if result.misses_release() {
+        let message = format!("does not finish its update ({}): {}", update_state(result), reason(result));
         return Some(Finding::new("update-stuck", service, message));
     }
     if result.interrupted {
@@ -304,15 +330,15 @@ fn broken_update(service: &Service, result: &ServiceResult) -> Option<Finding> {
     let (before, after) = (result.hosts_before.len(), result.hosts.len());
     let risk = if service.races_in_update() && before > 1 { RACE } else { "" };
     let left = format!("{after} of {before} tasks keep working{risk}");
-    match result.update_state.as_str() {
+    match (result.release, result.progress) {
         // The broken image never started. The ordinary update reports why.
-        "updating" if result.pending => None,
-        "rollback_completed" if result.recovery.is_some() => {
+        (ReleaseState::UnderWay, Progress::Running) if result.pending => None,
+        (ReleaseState::RolledBack, Progress::Ended) if result.recovery.is_some() => {
             let message = format!("is down for {} until a broken image is rolled back{risk}", seconds(result.outage));
             (result.interrupted && should_stay_up(service)).then(|| Finding::new("rollback-downtime", service, message))
         }
-        state if state.starts_with("rollback") => {
-            let message = format!("does not recover in a rollback (state {state}); {left}");
+        (ReleaseState::RolledBack, _) => {
+            let message = format!("does not recover in a rollback ({}); {left}", update_state(result));
             Some(Finding::new("rollback-stuck", service, message))
         }
         // Pausing the update has protected it.

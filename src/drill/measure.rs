@@ -1,16 +1,18 @@
 //! Measures each service by its requests and by its actual containers, which the managers may not know about.
 
 use super::blame::{Blame, History};
+use super::cause;
 use super::data::DataMount;
 use super::experiment::{BROKEN_IMAGE, Experiment, Kind};
 use super::routes::RouteCheck;
 use super::stack::Service;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
+use crate::observe::release::{Progress, Release, ReleaseState};
 use crate::observe::{self, Root, Task, View, WorldView};
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::health::HealthStatus;
-use crate::swarm::object::{ContainerId, TaskState, UpdateState};
+use crate::swarm::object::{ContainerId, TaskState};
 use crate::swarm::world::databases::Loss;
 use crate::swarm::world::{DaemonState, Host, World};
 use std::collections::BTreeMap;
@@ -65,7 +67,13 @@ pub(super) struct ServiceResult {
     pub failed_requests: u64,
     /// The routes on which requests keep failing at the end, although the tasks behind them have recovered.
     pub failing_routes: Vec<RouteCheck>,
+    /// Docker's own word for the update, for messages.
     pub update_state: String,
+    pub release: ReleaseState,
+    /// That of its last update or rollback.
+    pub progress: Progress,
+    /// The task that stopped its release or holds it up, with its error and the end of its log.
+    pub release_error: Option<String>,
     /// The scheduler finds no node for a task.
     pub pending: bool,
     /// The error of that task, or of one that failed.
@@ -79,6 +87,13 @@ pub(super) struct ServiceResult {
 }
 
 impl ServiceResult {
+    /// Whether Swarm has stopped its update, or the update is stuck. One that has ended without its tasks does not
+    /// converge instead.
+    pub fn misses_release(&self) -> bool {
+        let is_stuck = self.progress == Progress::Running || self.recovery.is_some();
+        self.release.has_failed() || (self.release == ReleaseState::UnderWay && is_stuck)
+    }
+
     /// The other service that has done the most harm to the clients of `own`, if it has done more than `own` itself.
     pub fn culprit(&self, own: &Service) -> Option<&str> {
         let (name, _) = self.harms.iter().max_by_key(|(name, harm)| (**harm, **name == own.name))?;
@@ -350,11 +365,12 @@ impl<'a> Meter<'a> {
         let mut running = vec![Some(0); self.trackers.len()];
         for service in leader.state.services.values() {
             let Some(&index) = self.indices.get(&**service.name()) else { continue };
-            match service.update_status.as_ref().map(|status| status.state) {
-                Some(UpdateState::Updating | UpdateState::RollbackStarted) => return false,
-                // The tasks of the broken image are restarted forever.
-                _ if *service.spec.task.image == *BROKEN_IMAGE => running[index] = None,
-                _ => {}
+            if Release::of(&leader.state, service).rollout().is_running() {
+                return false;
+            }
+            // The tasks of the broken image are restarted forever.
+            if *service.spec.task.image == *BROKEN_IMAGE {
+                running[index] = None;
             }
         }
         let is_stopping = self.trackers.iter().any(|tracker| tracker.current.stopping > 0);
@@ -481,7 +497,10 @@ impl<'a> Meter<'a> {
             }
             _ => hosts_before.iter().filter(|host| Some(*host) != lost).count().max(1),
         });
-        let is_stuck = kind != Kind::BrokenUpdate && &*reported.update.state == "updating";
+        let release = Release::named(world, &service.spec.name);
+        let state = release.map(Release::state).unwrap_or_default();
+        let progress = release.map(|release| release.rollout().progress).unwrap_or_default();
+        let is_stuck = kind != Kind::BrokenUpdate && state == ReleaseState::UnderWay && progress == Progress::Running;
         let recovery = (ready.len() >= desired && !is_stuck).then_some(tracker.changed);
         let (total, failures) = requests(world, service);
         let Experience { outage, is_down: down, harms } = self.experience(index, blame, world);
@@ -508,13 +527,10 @@ impl<'a> Meter<'a> {
             recovery,
             requests: total - tracker.requests_before.0,
             failed_requests: failures - tracker.requests_before.1,
-            update_state: match &*reported.update.state {
-                // Swarm removes surplus tasks after a rollback in a further update, which overwrites the state.
-                "completed" if kind == Kind::BrokenUpdate && *reported.image != *BROKEN_IMAGE => {
-                    "rollback_completed".into()
-                }
-                state => state.into(),
-            },
+            update_state: reported.update.state.to_string(),
+            release: state,
+            progress,
+            release_error: release.and_then(|release| self.release_error(service, release, world)),
             pending: pending.is_some(),
             problem: match pending.or(failed) {
                 Some(task) => task.error.to_string(),
@@ -526,6 +542,15 @@ impl<'a> Meter<'a> {
             hosts: names(ready),
             survivors: tracker.before.iter().filter(|task| ready.contains(task)).count(),
         }
+    }
+
+    fn release_error(&self, service: &Service, release: Release<'_>, world: &World) -> Option<String> {
+        let stack = &self.experiment.deployed;
+        let error = release.error(world)?.to_string();
+        Some(match cause::of_containers(stack, service, release.failed_container(world).into_iter()) {
+            Some(cause) => format!("{error}; {cause}"),
+            None => error,
+        })
     }
 }
 

@@ -23,6 +23,7 @@ use super::measure::ServiceResult;
 use super::untested::{Reason, Untested};
 use super::{Drill, Experiment, Measurement, redact};
 use crate::engine::Duration;
+use crate::observe::release::ReleaseState;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -100,9 +101,18 @@ fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
+/// What a change can do to a service that it keeps. Of several seeds, the last of these counts.
+const CHANGES: [&str; 6] = ["not restarted", "scaled", "restarted", "stuck", "paused", "rolled back"];
+
 fn describe_change(result: &ServiceResult) -> &'static str {
     let (before, after) = (result.hosts_before.len(), result.hosts.len());
-    if before > 0 && (result.survivors < before.min(after) || !matches!(&*result.update_state, "" | "completed")) {
+    if before > 0 && result.misses_release() {
+        match result.release {
+            ReleaseState::RolledBack => "rolled back",
+            ReleaseState::Paused => "paused",
+            ReleaseState::Arrived | ReleaseState::UnderWay => "stuck",
+        }
+    } else if result.survivors < before.min(after) {
         "restarted"
     } else if before != after {
         "scaled"
@@ -227,10 +237,12 @@ impl<'a> Report<'a> {
             &Vec::from_iter(unpersisted.map(|it| it.service.as_str())),
         );
         for (service, result) in experiment.results(measurement) {
-            if let Some(change) =
-                self.changes.get_mut(&service.name).filter(|it| *it != "created" && *it != "restarted")
-            {
-                *change = describe_change(result).into();
+            if let Some(change) = self.changes.get_mut(&service.name).filter(|it| *it != "created") {
+                let effect = describe_change(result);
+                let [known, new] = [change.as_str(), effect].map(|it| CHANGES.iter().position(|other| *other == it));
+                if new > known {
+                    *change = effect.into();
+                }
             }
             let (recovery, requests) =
                 (result.recovery.unwrap_or(Duration::MAX), (result.failed_requests, result.requests));

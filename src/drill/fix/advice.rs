@@ -101,6 +101,7 @@ impl Advisor<'_> {
                 let fallback = "add a node, so that a new task fits beside the old one";
                 self.choose(ORDER, vec![vec![(ORDER, json!("stop-first"))]], fallback)
             }
+            "update-stuck" if finding.is_error() && !result.pending => self.failure_in_change(),
             "update-stuck" => self.failure_to_start(),
             "max-outage" => self.limit("--max-outage", kinds, false),
             "max-failed-requests" => self.limit("--max-failed-requests", kinds, true),
@@ -429,6 +430,23 @@ impl Advisor<'_> {
                 "add another node that satisfies its constraints, or remove those that the service does not need";
             Advice::without_fix(CONSTRAINTS, text)
         }
+    }
+
+    /// The new file starts on an empty swarm, so its task has failed on what it met during the change.
+    fn failure_in_change(&self) -> Advice {
+        let error = self.result.release_error.as_deref().unwrap_or_default();
+        if let Some((key, text)) = migration::of_service(self.drill, self.service).and_then(|change| change.hint) {
+            return Advice::without_fix(key, &text);
+        }
+        if self.service.starts_first() && self.service.is_single_writer() {
+            return self.choose(ORDER, vec![self.stop_first(ORDER)], "stop the old task before the new one starts");
+        }
+        let text = if error.contains("host not found") {
+            "deploy the service that it names first, and this change once that service runs"
+        } else {
+            "check what the new task needs when it starts; the old tasks and data are still there, and other services may not be ready"
+        };
+        Advice::without_fix("", text)
     }
 
     fn failure_to_start(&self) -> Advice {

@@ -242,6 +242,9 @@ impl Report<'_> {
             return GridCell::plain(GridTone::Muted, "not measured");
         }
         let is_stuck = self.entries.iter().any(|it| it.finding.service == service && it.finding.id == "update-stuck");
+        if is_stuck && column == Column::Change {
+            return GridCell::plain(GridTone::Bad, "does not arrive");
+        }
         if is_stuck && column >= Column::GoodRelease {
             return GridCell::plain(GridTone::Warn, "update stuck");
         }

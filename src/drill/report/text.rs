@@ -302,7 +302,8 @@ impl Report<'_> {
             let settings: Vec<String> = self.changed_settings(service).iter().map(ToString::to_string).collect();
             let more = settings.len().saturating_sub(MAX_SETTINGS);
             let shown = settings.iter().take(MAX_SETTINGS).cloned().chain((more > 0).then(|| format!("{more} more")));
-            let is_untouched = settings.is_empty() && !matches!(effect.as_str(), "restarted" | "created" | "removed");
+            let is_untouched = settings.is_empty()
+                && !matches!(effect.as_str(), "restarted" | "created" | "removed" | "stuck" | "paused" | "rolled back");
             let order = (is_untouched, effect != "removed", effect.as_str(), shown.collect::<Vec<_>>().join("; "));
             rows.entry(order).or_default().push(service);
         }

@@ -1,5 +1,6 @@
 //! What a drill detects: lost data, failed requests, and which failures may be hidden by a stand-in.
 
+mod changes;
 mod data;
 mod errors;
 mod facts;
