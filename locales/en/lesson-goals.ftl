@@ -75,6 +75,11 @@ lesson_trial_replicas = At the end, `{ $name }` was down to { $count }/{ $earlie
 lesson_trial_unnoticed = `docker service ls` still showed more, because its count lags behind.
 lesson_trial_not_replaced = Its restart policy allows no replacement.
 lesson_trial_task_unhealthy = { $names } (complete): stopped for failing the health check, and exited with status 0.
+lesson_trial_undeployed = { $rolled_back ->
+    [true] Swarm rolled `{ $name }` back, so the trials tested its earlier spec instead of the file's.
+   *[false] Swarm paused the update of `{ $name }`, so the trials tested a mixture of its earlier spec and the file's.
+}
+lesson_trial_undeployed_error = The update failed because { $error }.
 lesson_trial_check_output = A failed health check of `{ $name }` printed: { $output }
 lesson_trial_task_exited = { $names } (complete): a task exited with status 0.
 lesson_trial_task_error = { $names } ({ $state }): { $error }.

@@ -66,6 +66,11 @@ lesson_trial_replicas = Работающих реплик `{ $name }` в кон�
 lesson_trial_unnoticed = `docker service ls` показывал больше: его счётчик отстаёт.
 lesson_trial_not_replaced = Политика перезапуска не разрешает заменить задачи.
 lesson_trial_task_unhealthy = { $names } (complete): остановка из-за health check, выход с кодом 0.
+lesson_trial_undeployed = { $rolled_back ->
+    [true] Swarm откатил `{ $name }`, поэтому испытания проверяли прежнюю спецификацию, а не описанную в файле.
+   *[false] Swarm приостановил обновление `{ $name }`, поэтому испытания проверяли смесь прежней спецификации и описанной в файле.
+}
+lesson_trial_undeployed_error = Обновление не удалось: { $error }.
 lesson_trial_check_output = Вывод непройденного health check `{ $name }`: { $output }
 lesson_trial_task_exited = { $names } (complete): выход с кодом 0.
 lesson_trial_task_error = { $names } ({ $state }): { $error }.

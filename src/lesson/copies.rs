@@ -4,7 +4,7 @@ mod account;
 mod history;
 mod playback;
 
-pub(super) use account::task_problems;
+pub(super) use account::{task_problems, undeployed};
 pub(super) use history::{FailedTrials, TrialHistory};
 
 use super::Step;

@@ -5,8 +5,9 @@ use crate::i18n::{Text, ToText, t};
 use crate::lesson::StepText;
 use crate::lesson::evaluation::StepView;
 use crate::lesson::own_swarm::OwnSwarms;
+use crate::observe::release::{Release, ReleaseState};
 use crate::observe::{Task, View, WorldView, live};
-use crate::session::{Session, is_read_only_line};
+use crate::session::{CompletedCommand, Session, is_read_only_line};
 use crate::swarm::daemon::Container;
 use crate::swarm::orchestrator::WORST_CASE_LABEL;
 use std::collections::BTreeMap;
@@ -70,6 +71,27 @@ impl Failure {
         facts.dedup();
         facts
     }
+}
+
+/// One sentence for each service that does not run as the last `docker stack deploy` has specified, because Swarm has
+/// paused or rolled back its update. Trials then test something other than the file.
+pub(in crate::lesson) fn undeployed(session: &Session, deployment: &CompletedCommand) -> Vec<Text> {
+    let world = session.world();
+    let Some((_, leader)) = world.swarm_leader() else { return Vec::new() };
+    let mut sentences = Vec::new();
+    for service in leader.state.services.values() {
+        let release = Release::of(&leader.state, service);
+        let state = release.state();
+        let is_deployed = deployment.text.contains(&format!("service {} (id", service.name()))
+            && release.record().is_some_and(|record| record.requested_at >= deployment.started());
+        if state.has_failed() && is_deployed {
+            let rolled_back = state == ReleaseState::RolledBack;
+            let sentence = t!(lesson_trial_undeployed, name = service.name(), rolled_back);
+            let error = release.error(world).map(|error| t!(lesson_trial_undeployed_error, error));
+            sentences.push(Text::join([sentence].into_iter().chain(error), " "));
+        }
+    }
+    sentences
 }
 
 /// The tasks of a service that have ended by themselves or got an error since `origin`, grouped by state and error.

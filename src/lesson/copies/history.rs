@@ -1,7 +1,9 @@
 //! The runs of a step's trials that have failed. The best of them is the student's partial credit, whatever came after it.
 
+use super::account::undeployed;
 use super::{Copies, Trial, TrialResult};
 use crate::engine::work;
+use crate::i18n::Text;
 use crate::lesson::Step;
 use crate::lesson::own_swarm::OwnSwarms;
 use crate::session::{CompletedCommand, Session};
@@ -55,6 +57,11 @@ impl FailedTrials {
     /// All results, in the order of the check. The first call runs the trials that the verdict did not need.
     pub fn results(&self) -> &[TrialResult] {
         self.all.get_or_init(|| self.run(Trial::all(&self.step), usize::MAX).unwrap_or_default())
+    }
+
+    /// Says which services did not run as that deployment specified.
+    pub fn undeployed(&self) -> Vec<Text> {
+        self.deployment.as_deref().map(|deployment| undeployed(&self.origin, deployment)).unwrap_or_default()
     }
 
     pub fn passed(&self) -> usize {

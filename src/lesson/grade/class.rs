@@ -286,9 +286,11 @@ impl<'a> Report<'a> {
                 if file.error.is_some() { t!(grade_file_rejected, name) } else { t!(grade_file_deployed, name) };
             json!({"title": self.text(&title), "lines": file.content})
         });
+        let mut sentences = vec![self.text(&trials.summary())];
+        sentences.extend(trials.undeployed.iter().cloned());
         json!({
             "heading": self.step_title(lesson, &trials.step),
-            "text": self.text(&trials.summary()),
+            "text": sentences.join(" "),
             "table": (!trials.results.is_empty()).then(|| self.table(&head, rows)),
             "history": Vec::from_iter(files),
         })

@@ -2,7 +2,7 @@
 
 use crate::engine::work;
 use crate::i18n::{Locale, Text, t};
-use crate::lesson::copies::{FailedTrials, TrialResult};
+use crate::lesson::copies::{FailedTrials, TrialResult, undeployed};
 use crate::lesson::{Flow, Guide, LessonPresenter, LessonText, Phase, Restored, StepText};
 use crate::session::{CompletedCommand, Timeline};
 use serde::{Deserialize, Serialize};
@@ -39,6 +39,9 @@ pub(super) struct StepTrials {
     /// Other files were deployed after the best run.
     #[serde(default)]
     pub superseded: bool,
+    /// A sentence for each service that did not run as those files specify.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub undeployed: Vec<String>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -87,7 +90,13 @@ impl StepTrials {
             let superseded = last.is_some_and(|last| tested.is_none_or(|it| it.stack_files != last.stack_files));
             let obstacles =
                 text.filter(|_| passed.is_none()).map(|text| obstacles(restored, text, locale)).unwrap_or_default();
-            all.push(Self { step: step.id.clone(), passed, total, obstacles, results, files, superseded });
+            let undeployed = match (best, tested) {
+                (Some(run), _) => run.undeployed(),
+                (None, Some(deployment)) if passed.is_some() => undeployed(&restored.session, deployment),
+                (None, _) => Vec::new(),
+            };
+            let undeployed = undeployed.iter().map(|sentence| sentence.render(locale)).collect();
+            all.push(Self { step: step.id.clone(), passed, total, obstacles, results, files, superseded, undeployed });
         }
         all
     }
@@ -100,15 +109,17 @@ impl StepTrials {
         }
     }
 
-    /// Names the failed trials, or the error of a rejected file. If the attempt has no `points`, trials that never ran
+    /// Names a rollback, the failed trials, or the error of a rejected file. If the attempt has no `points`, trials that never ran
     /// are explained too.
     pub(super) fn remark(&self, points: u32, locale: Locale) -> Option<String> {
         let mut sentences = vec![self.summary().render(locale)];
+        sentences.extend(self.undeployed.iter().cloned());
         sentences.extend(self.results.iter().filter_map(|row| row.account.first().cloned()));
         let error = self.files.last().and_then(|file| file.error.as_deref());
         sentences.extend(error.map(|error| t!(grade_deploy_failed, error).render(locale)));
         let has_reason = sentences.len() > 1 || points == 0;
-        (has_reason && self.passed != Some(self.total)).then(|| sentences.join(" "))
+        let is_clean_pass = self.passed == Some(self.total) && self.undeployed.is_empty();
+        (has_reason && !is_clean_pass).then(|| sentences.join(" "))
     }
 }
 

@@ -6,6 +6,7 @@ use super::{LessonPresenter, command_alias};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::lesson::Phase;
+use crate::lesson::copies::Trials;
 use crate::lesson::copies::{Failure, task_problems};
 use crate::observe::{View, WorldView};
 use crate::session::{TerminalId, Timeline};
@@ -90,8 +91,10 @@ impl LessonPresenter {
     }
 
     pub(super) fn trials_heading(&self) -> Option<Text> {
-        let total = self.guide.flow.evaluator()?.trials().results().len();
-        Some(t!(lesson_trials_failed, count = self.failures().count(), total)).filter(|_| total > 0)
+        let Trials::Failed(trials) = self.guide.flow.evaluator()?.trials() else { return None };
+        let total = trials.results().len();
+        let heading = t!(lesson_trials_failed, count = self.failures().count(), total);
+        Some(Text::join(trials.undeployed().into_iter().chain([heading]), " "))
     }
 
     /// The headlines of the failed trials. `None` unless a trial has failed.

@@ -6,6 +6,7 @@ use crate::i18n::{Text, t};
 use crate::lesson::Phase;
 use crate::lesson::copies::{Trials, task_problems};
 use crate::lesson::rehearsal::Player;
+use crate::observe::release::{Release, ReleaseState};
 use crate::observe::{View, WorldView};
 use crate::predicate::Subject;
 use crate::session::{Timeline, is_read_only_line};
@@ -55,15 +56,17 @@ impl LessonPresenter {
             let own = tasks.iter().filter(|task| task.service == service.name && &*task.desired != "shutdown");
             let name = service.name.to_string();
             let count = own.clone().filter(|task| STARTING.contains(&&*task.state)).count();
+            let Some(release) = Release::named(world, &name) else { continue };
+            let rollout = release.rollout();
             if let Some(blocked) = own.clone().find(|task| &*task.state == "pending" && !task.error.is_empty()) {
                 texts.push(t!(lesson_waiting_blocked, name, error = blocked.error.to_string()));
-            } else if &*service.update.state == "paused" {
+            } else if release.state() == ReleaseState::Paused {
                 texts.push(t!(lesson_waiting_paused, name));
-            } else if ["updating", "rollback_started"].contains(&&*service.update.state) {
+            } else if rollout.is_running() {
                 texts.push(t!(lesson_waiting_update, name));
             } else if count > 0 {
                 texts.push(t!(lesson_waiting_tasks, name, count));
-            } else if &*service.update.state == "rollback_completed" && matches!(evaluator.trials(), Trials::NotDue) {
+            } else if release.state() == ReleaseState::RolledBack && matches!(evaluator.trials(), Trials::NotDue) {
                 let image = service.image.split('@').next().unwrap_or_default();
                 texts.push(t!(lesson_rolled_back, name, image));
                 texts.extend(task_problems(evaluator.start(), timeline.present(), &service.name));

@@ -14,6 +14,7 @@ mod long_attempts;
 mod partial_credit;
 mod presenting;
 mod recorded;
+mod rolled_back;
 mod roster;
 mod setbacks;
 mod straying;
