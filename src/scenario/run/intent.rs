@@ -58,11 +58,7 @@ impl ReleaseCommands {
                     self.waits.extend(Condition::parse(&condition).map(|condition| (now, condition)));
                 }
             }
-            "grep" | "test" | "[" | "[[" if !words().any(|word| ["!", "!=", "-v"].contains(&word)) => {
-                if words().any(|word| !word.contains('|') && (word.contains("paused") || word.contains("rollback"))) {
-                    self.tests.push(now);
-                }
-            }
+            "grep" | "test" | "[" | "[[" if tests_for_failure(&command.words) => self.tests.push(now),
             _ => {}
         }
     }
@@ -77,6 +73,14 @@ impl ReleaseCommands {
             .filter(|request| request.arguments.iter().any(|word| *word == **service.name() || Some(word) == stack));
         named.max_by_key(|request| request.at).or_else(|| earlier.next_back())
     }
+}
+
+/// Whether the arguments of a shell's test ask for a status that only a failed release has.
+fn tests_for_failure(words: &[String]) -> bool {
+    let is_negated = words.iter().any(|word| ["!", "!=", "-v"].contains(&word.as_str()));
+    // A pattern with alternatives may match a success too.
+    let mut patterns = words.iter().filter(|word| !word.contains('|'));
+    !is_negated && patterns.any(|word| word.contains("paused") || word.contains("rollback"))
 }
 
 /// What a finished run says about its releases.
