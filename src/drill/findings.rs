@@ -258,6 +258,7 @@ fn of_service(drill: &Drill, experiment: &Experiment, service: &Service, result:
     }
 }
 
+/// A change that does not arrive is `not-converged` if it also costs replicas, and otherwise `update-stuck`.
 fn missed_change(service: &Service, result: &ServiceResult) -> Finding {
     let outcome = match result.release {
         ReleaseState::RolledBack => "Swarm rolls it back",
@@ -266,6 +267,10 @@ fn missed_change(service: &Service, result: &ServiceResult) -> Finding {
     };
     let cause = result.release_error.as_deref().unwrap_or_else(|| reason(result));
     let message = format!("does not get the change: {outcome}, because {cause}");
+    let stays_short = result.recovery.is_none() && result.hosts.len() < result.hosts_before.len();
+    if stays_short {
+        return Finding::new("not-converged", service, message);
+    }
     Finding { always_fails: Some(true), ..Finding::new("update-stuck", service, message) }
 }
 

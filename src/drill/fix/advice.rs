@@ -95,6 +95,9 @@ impl Advisor<'_> {
         Some(match finding.id {
             "not-converged" => match migration::of_service(self.drill, service).and_then(|change| change.hint) {
                 Some((key @ "image", text)) if !result.pending => Advice::without_fix(key, &text),
+                _ if kinds.contains(&Kind::Change) && result.release.has_failed() && !result.pending => {
+                    self.failure_in_change()
+                }
                 _ => self.failure_to_start(),
             },
             "update-stuck" if result.pending && self.service.starts_first() => {

@@ -179,7 +179,7 @@ fn junit_names_are_unique() {
     let xml = sandbox.read("j.xml");
     let pattern = crate::support::compiled(r#"<testcase name="[^"]*" classname="[^"]*""#);
     let names: Vec<_> = pattern.find_iter(&xml).map(|found| found.as_str()).collect();
-    assert_eq!((names.len(), names.iter().collect::<std::collections::BTreeSet<_>>().len()), (6, 6), "{xml}");
+    assert_eq!((names.len(), names.iter().collect::<std::collections::BTreeSet<_>>().len()), (8, 8), "{xml}");
 }
 
 /// The lines that GitHub's runner would execute.
@@ -209,7 +209,8 @@ run = "printf 'a\\n::error::x\\n##[error]y\\n'"
 name = "b\n::error::z ##[error]"
 always = "false"
 "#;
-    sandbox.write("hostile.toml", &ROLLBACK.replace("[[expect]]", &format!("{hostile}[[expect]]")));
+    let scenario = ROLLBACK.replace("[[expect]]", &format!("{hostile}[[expect]]"));
+    sandbox.write("hostile.toml", &format!("accept = ['failed_release']\n{scenario}"));
     sandbox.write("invalid.toml", "format = 1 ##[error]x\nformat = '##[error]'\n");
     for line in [
         "run hostile.toml",
