@@ -72,7 +72,7 @@ def predict(binary: Path, case: Case, seed: int) -> Outcome:
     writes = Attempts.of([duration for _, duration in sim.read_writes(log, "write")])
     failed = [at for at, duration in sim.read_writes(log, "probe") if duration is None]
     run = Run(case.seconds + LIMIT_SECONDS, sim.sampled_changes(case, events), writes, failed, 0, {}, {}, {})
-    served = []
+    served: list[float] = []
     for _, loop in case.loops:
         report = re.search(rf"Done: {re.escape(load_line(loop))}.*\n\d+ requests, (\d+) succ", log)
         served.append(round(100 * int(report[1]) / loop.requests) if report else 0)

@@ -13,7 +13,7 @@ from typing import Any
 from client import Client
 from cluster import Cluster
 from fault_cases import LIMIT_SECONDS, Case, case_of
-from link_record import WAIT_FOR_TASKS, TrialRecorder, Write
+from link_record import WAIT_FOR_TASKS, Watcher, Write
 from link_runs import Attempts
 from link_trials import PROBE_TIMEOUT_SECONDS, WRITE_TIMEOUT_SECONDS
 from record import LoadMonitor, Row, record_to, run_recorder
@@ -31,8 +31,10 @@ def real_faults(case: Case) -> list[tuple[int, str]]:
     return faults
 
 
-class Recorder(TrialRecorder):
+class Recorder(Watcher):
     """Unlike in a link trial, a daemon can be gone."""
+
+    trial: Case
 
     def nodes(self, leader: str) -> list[Any]:
         try:
@@ -82,7 +84,8 @@ class Recorder(TrialRecorder):
             if second > case.seconds:
                 self.probes.append(self.writers.submit(self.write, case.prober(second), PROBE_TIMEOUT_SECONDS))
             self.sample()
-            exited = [name for name, host in self.cluster.hosts.items() if host.daemon.poll() is not None]
+            daemons = {name: host.daemon for name, host in self.cluster.hosts.items()}
+            exited = [name for name, daemon in daemons.items() if daemon is None or daemon.poll() is not None]
             if second > case.seconds + case.after and (exited or self.has_settled()):
                 break
         probes = [probe.result() for probe in self.probes]

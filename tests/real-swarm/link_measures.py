@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from statistics import median
 
 from link_runs import NO_LEADER, Run
-from link_trials import Target, Trial
+from link_trials import Target, Timeline, Trial
 
 
 def occurrence_agrees(real: float, simulated: list[float]) -> bool:
@@ -59,7 +59,7 @@ HTTP_RECOVERY = Measure("HTTP recovery, s", recovery_agrees)
 Figures = dict[Measure, float]
 
 
-def manager_figures(trial: Trial, run: Run) -> Figures:
+def manager_figures(trial: Timeline, run: Run) -> Figures:
     down = run.seconds_with(trial.hosts, {"down"})
     unreachable = run.seconds_with([f"{name}.raft" for name in trial.managers], {"unreachable"})
     unreachable.intersection_update(range(trial.seconds))

@@ -1,12 +1,13 @@
 """What one run of a link trial shows, on Docker or on swarmlab. Times are seconds from the start of the fault."""
 
 import json
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
 from typing import Any
 
-from link_trials import Trial, parse_trial
+from link_trials import Timeline, Trial, parse_trial
 from recording import field
 from script import InputError, read_text
 from traffic import Failures, parse_results
@@ -21,7 +22,7 @@ State = dict[str, str]
 Change = tuple[int, str, str]
 
 
-def initial_state(trial: Trial) -> State:
+def initial_state(trial: Timeline) -> State:
     nodes = dict.fromkeys(trial.hosts, "ready")
     managers = {f"{name}.raft": "reachable" for name in trial.managers}
     return {"leader": "m1"} | nodes | managers
@@ -40,7 +41,7 @@ class Attempts:
     median_ms: float
 
     @staticmethod
-    def of(durations_ms: list[float | None]) -> "Attempts":
+    def of(durations_ms: Sequence[float | None]) -> "Attempts":
         """None stands for a failure."""
         successes = [duration for duration in durations_ms if duration is not None]
         return Attempts(100 * len(successes) / len(durations_ms), median(successes or [0]))
@@ -68,7 +69,7 @@ class Run:
             next_change[key] = at
         return seconds
 
-    def recovery(self, trial: Trial, node: str | None = None) -> int:
+    def recovery(self, trial: Timeline, node: str | None = None) -> int:
         """The seconds from the repair until a node stays Ready, or until the whole swarm stays healthy and writable."""
         keys = [node] if node else list(initial_state(trial))
         unhealthy = self.seconds_with(keys, UNHEALTHY)

@@ -9,7 +9,7 @@ from typing import Any
 
 from histories import step_table
 from link_runs import NO_LEADER, Attempts, Change, Run, changes_between, initial_state
-from link_trials import MANAGERS, PROBE_TIMEOUT_SECONDS, WRITE_TIMEOUT_SECONDS, Impairment, Trial
+from link_trials import MANAGERS, PROBE_TIMEOUT_SECONDS, WRITE_TIMEOUT_SECONDS, Impairment, Timeline, Trial
 from script import Loop
 from simulator import LOOP_REPORT, UNITS_MS, WALL_CLOCK_LIMIT_SECONDS, LoopRun, SimulatorError
 from traffic import Failures
@@ -40,7 +40,7 @@ def load_command(loop: Loop) -> str:
     return f"load {url} rate={loop.rate}/s for={loop.seconds}s from=cli.1"
 
 
-def probe_steps(trial: Trial) -> str:
+def probe_steps(trial: Timeline) -> str:
     repair = FAULT_AT + trial.seconds
     sparse_from = repair + DENSE_PROBE_SECONDS
     probe = write_command("probe", PROBE_TIMEOUT_SECONDS)
@@ -100,7 +100,7 @@ def run_scenario(binary: Path, text: str, seed: int) -> tuple[str, list[Event]]:
     return log, [json.loads(line) for line in lines]
 
 
-def sampled_changes(trial: Trial, events: list[Event]) -> list[Change]:
+def sampled_changes(trial: Timeline, events: list[Event]) -> list[Change]:
     """What the recorder would see, which asks the leader once a second."""
     state = initial_state(trial)
     reachable: dict[tuple[str, str], bool] = {}
