@@ -12,9 +12,9 @@ fn change(old: &str, new: &str) -> Value {
     run(&prepare(&[("old.yml", old), ("stack.yml", new), ("default.conf", &case("default.conf"))]), "")
 }
 
-fn finding<'a>(report: &'a Value, id: &str) -> &'a Value {
+fn finding(report: &Value) -> &Value {
     let mut findings = report["findings"].as_array().unwrap().iter();
-    let finding = findings.find(|it| it["id"] == id).unwrap_or_else(|| panic!("{report:#}"));
+    let finding = findings.find(|it| it["id"] == "update-stuck").unwrap_or_else(|| panic!("{report:#}"));
     assert!(finding["level"] == "error" && report["passed"] == false, "{report:#}");
     finding
 }
@@ -40,8 +40,7 @@ fn a_change_that_swarm_stops_is_an_error_which_quotes_the_failed_task() {
         });
         let report = change(&old, &new);
         assert_eq!(report["changes"]["web"], effect, "{new}\n{report:#}");
-        let id = if (action, update) == ("pause", "stop") { "not-converged" } else { "update-stuck" };
-        assert!(finding(&report, id)["message"].as_str().unwrap().contains("host not found"), "{new}\n{report:#}");
+        assert!(finding(&report)["message"].as_str().unwrap().contains("host not found"), "{new}\n{report:#}");
         assert!(!report.to_string().contains("removes the port"), "{report:#}");
     }
 }
@@ -51,7 +50,7 @@ fn a_change_that_swarm_stops_is_an_error_which_quotes_the_failed_task() {
 fn a_change_that_a_host_port_blocks_is_stuck_and_needs_stop_first() {
     let report = change(&case("host-port-old.yml"), &case("host-port-new.yml"));
     assert_eq!((ids(&report), &report["changes"]["web"]), (vec!["web update-stuck".into()], &"stuck".into()));
-    assert!(finding(&report, "update-stuck").to_string().contains("stop-first"), "{report:#}");
+    assert!(finding(&report).to_string().contains("stop-first"), "{report:#}");
 }
 
 #[test]
