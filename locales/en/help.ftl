@@ -105,7 +105,6 @@ suggest_plain_quote = the line has the typographic quote `{ $character }` ({ $co
 suggest_plain_space = the line has a no-break or typographic space ({ $code }); type an ordinary space instead
 suggest_no_invisible = the line has an invisible character ({ $code }); type the line instead of pasting it
 suggest_no_border = the line has `{ $character }` from a pane's border; remove it
-prompt_script_has_no_input = as in bash, a script's next lines run on the host and not in the container; use `sh -c` or a here-document
 prompt_not_run = not run: { $command }
 suggest_help = run `help` for the available commands
 help_put_details = A folder is merged into PATH, so no file there is removed.

@@ -105,7 +105,6 @@ suggest_plain_quote = в строке есть типографская кавы
 suggest_plain_space = в строке есть неразрывный или типографский пробел ({ $code }); замените его обычным
 suggest_no_invisible = в строке есть невидимый символ ({ $code }); наберите строку вручную
 suggest_no_border = в строке есть символ рамки `{ $character }`; удалите его
-prompt_script_has_no_input = как и в bash, следующие строки скрипта выполняются на хосте, а не в контейнере; используйте `sh -c` или here-document
 prompt_not_run = не выполнено: { $command }
 suggest_help = список доступных команд: `help`
 help_put_details = Папка объединяется с PATH, поэтому файлы там не удаляются.

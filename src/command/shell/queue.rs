@@ -3,7 +3,6 @@
 use super::{PromptInput, ShellFrontend, Terminal};
 use crate::docker::{DETACH_KEYS, PromptKind};
 use crate::engine::limits;
-use crate::i18n::t;
 use crate::session::keyboard::END_OF_INPUT;
 use crate::session::mistakes::not_run;
 use crate::session::shell::steps;
@@ -79,9 +78,6 @@ impl ShellFrontend<'_> {
         question: &str,
     ) -> Option<Result<Vec<u8>, String>> {
         if !self.from_stdin {
-            if prompt_kind == Some(PromptKind::Command) {
-                self.notify(&t!(prompt_script_has_no_input));
-            }
             return Some(Err("no input is available in a script".into()));
         }
         if self.tty.is_none() {

@@ -124,11 +124,3 @@ fn a_file_that_is_no_script_gets_its_subcommand() {
         assert!(result.stderr.contains(&format!("`swarmlab {subcommand} {file}`")), "{}", result.stderr);
     }
 }
-
-#[test]
-fn a_script_says_that_its_lines_do_not_reach_a_container() {
-    let sandbox = Sandbox::empty("script-container");
-    sandbox.write("script", "docker run -it --rm -q alpine sh\nhostname\n");
-    let result = sandbox.run("shell script", "");
-    assert!(result.stdout.ends_with("m1\n") && result.stderr.contains("on the host"), "{}", result.stderr);
-}
