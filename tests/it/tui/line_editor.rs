@@ -46,9 +46,10 @@ fn editing_keys_act_as_in_readline() {
         ("ls ", "alt-.", "ls three^"),
         ("", "up up ctrl-c up", "echo three^"),
         ("", "ctrl-r t w x ctrl-h enter", "echo two^"),
+        ("ls\npwd", "ctrl-j up up", "echo three^"),
+        // Ctrl-C adds these blocks to the history, so they come last.
         ("один\nb\ncde", "up up up", "о^дин\nb\ncde"),
         ("ab\ncd", "left up down", "ab\nc^d"),
-        ("ls\npwd", "ctrl-j up up", "echo three^"),
     ] {
         press(&mut lab, "ctrl-c");
         lab.paste(text);

@@ -148,10 +148,12 @@ fn paused(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Finding 
 
 fn rolled_back(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Finding {
     let lead = t!(cause_rolled_back, service = service.name());
-    let finding = match (reason(cx, service, release), release.error(cx.world)) {
-        (Some(finding), _) => finding.after(lead),
-        (None, Some(text)) => Finding::warning(t!(answer_sentence, text)).after(lead).run(cx.list_tasks(service)),
-        (None, None) => Finding::warning(lead).run(cx.list_tasks(service)),
+    let finding = match reason(cx, service, release) {
+        Some(finding) => finding.after(lead),
+        None => {
+            let error = release.error(cx.world).map(|text| t!(answer_sentence, text));
+            Finding::warning(lead).fact(error).run(cx.list_tasks(service))
+        }
     };
     let finding = Finding { is_past: true, ..finding };
     finding.observed(change::was_last_deployed(cx, service).then(|| t!(next_correct_stack_file)))
