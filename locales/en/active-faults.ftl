@@ -83,7 +83,8 @@ cause_poor_link = { $fault }, so requests and heartbeats can time out.
 # $each: a sentence for each link
 cause_poor_worker_link = { $fault }, which delays requests.
 cause_poor_network = The cluster's own network has { $settings }.
-answer_harmless_link = { $fault }. To end that, run `{ $command }`.
+answer_when_up = { $fault } when it is up
+answer_fault = { $fault } To end that, run `{ $command }`.
 trial_control_plane_later = { $serving } The control plane needed { $time }.
 cause_leader_too_slow = { $lead } { $node } commits too late, but its heartbeats prevent an election.
 cause_requests_fail = Requests to { $service } fail on the way.

@@ -12,10 +12,11 @@ assessment_no_fault = Nothing is failing.
 assessment_command_failed = { $headline }, but a command failed.
 assessment_request_failed = { $headline }, but a request failed.
 assessment_swarm = Swarm of { $node }
-assessment_quorum = Quorum: { $reachable } of { $total } managers reachable, { $needed } needed. { $spare ->
-    [0] The next failure loses it.
-    [one] It survives 1 failure.
-   *[other] It survives { $spare } failures.
+assessment_quorum = Quorum: { $reachable } of { $total } managers reachable, { $needed } needed.{ $spare ->
+    [none] { "" }
+    [0] { " " }The next failure loses it.
+    [one] { " " }It survives 1 failure.
+   *[other] { " " }It survives { $spare } failures.
 }
 answer_piped = `why` reads the rest of the line, so it took `{ $name }` for a subject; put it in parentheses, as in `(why) | head -3`
 
@@ -79,7 +80,6 @@ evidence_count_lags = That is the managers' count. Containers that really run: {
 evidence_role_changed = The managers last changed at { $time }, by `{ $command }`
 cause_alias_removed = { $name } was an alias of { $service }, until an update removed it.
 next_obeyed_spec = Swarm has only obeyed the service's spec. To review it:
-cause_cpu_shared = { $name } is short of CPU, because it shares { $node } with { $others }.
 next_cpu_use = The image key `cpu` sets that time. To see the use of the CPU:
 next_image_times = That is a property of the image, and no setting of Swarm. To see the tasks that share the requests:
 cause_node_changed = The last node to be changed was { $node }, at { $time }, by `{ $command }`.

@@ -19,7 +19,11 @@ cause_under_way = { $rollback ->
     [true] A rollback
    *[false] An update
 } of { $service } is under way.
-cause_replacing_pending = It waits up to a minute for each Pending task of the earlier spec.
+cause_replacing_pending = { $is_pending ->
+    [true] It waits up to a minute for each Pending task of the earlier spec.
+   *[false] It has yet to replace a failing task of the earlier spec.
+}
+cause_stop_outlasts_wait = Swarm waits only a minute for an old task, so its replacement runs beside it.
 cause_file_removed = { $name } cannot start because its { $kind } { $file } was removed. A new one with that name would have another ID.
 cause_port_held = { $service } still publishes port { $port }.
 evidence_load = Of the { $total } requests of the load, { $failed } failed.

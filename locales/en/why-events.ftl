@@ -2,6 +2,10 @@
 
 why_command = { $node } ran `{ $command }`
 why_repair = `{ $command }` was run
+why_flap = the flapping link between { $a } and { $b } { $down ->
+    [true] went down
+   *[false] came up
+}
 why_firewall_rule = `ufw` on { $node } { $is_closed ->
     [true] closed
    *[false] opened

@@ -401,7 +401,10 @@ cause_quorum_degraded = { $count ->
     [0] , so one more failure loses the quorum ({ $reachable } of { $total }).
    *[other] , but the quorum holds ({ $reachable } of { $total }).
 }
-cause_quorum_holds = The quorum holds: { $reachable } of { $total } managers reachable, { $needed } needed. Manager failures that it can survive: { $spare }.
+cause_quorum_holds = The quorum holds: { $reachable } of { $total } managers reachable, { $needed } needed.{ $spare ->
+    [none] { "" }
+   *[other] { " " }Manager failures that it can survive: { $spare }.
+}
 cause_electing = A quorum of managers is reachable, but they have not elected a leader yet.
 cause_leader_cut_off = The leader { $node } has lost its majority. The other managers have not elected a new leader yet.
 evidence_without_quorum = Running tasks continue, but nothing is scheduled or changed.

@@ -4,8 +4,19 @@ trial_serving = Tried on a copy: { $again ->
     [true] serving again
    *[false] serving
 } within { $time }.
-trial_recovered = Tried on a copy: { $parts } recovered within { $time }.
-trial_helped = Tried on a copy: this repaired only a part of the problem.
+# $parts: for the wording of earlier releases
+# $time: likewise
+trial_recovered = Tried on a copy: { $readings }.
+trial_answers = { $what } succeeded within { $time }
+trial_writes = writes
+trial_all_requests = requests
+trial_requests_to = requests to { $service }
+trial_replicas = { $services } ran { $running } of { $desired } { $desired ->
+    [one] replica
+   *[other] replicas
+} within { $time }
+trial_both = { $first }, and { $second }
+trial_found_later = On a copy, this came up after the first repair.
 trial_left = Not repaired: { $parts }.
 trial_gain = Tried on a copy: { $gain } within { $time }.
 trial_managers = { $reachable } of { $total } managers reachable
@@ -13,9 +24,10 @@ trial_nodes_ready = { $nodes } { $count ->
     [one] was
    *[other] were
 } Ready
-trial_cause_gone = Tried on a copy: this cause was gone after { $time }.
-trial_election = An election briefly interrupted the control plane.
-trial_recovers_alone = On a copy that was left alone, { $parts } recovered within { $time }.
+trial_election = An election interrupted the control plane.
+# $parts: for the wording of earlier releases
+# $time: likewise
+trial_recovers_alone = On a copy that was left alone, { $readings }.
 trial_settles_alone = On a copy that was left alone, the change was complete within { $time }.
 trial_still_changing = On a copy that was left alone, the change was still under way after { $time }.
 trial_alone_fails = On a copy that was left alone, { $parts } had not recovered after { $time }.
@@ -32,12 +44,13 @@ trial_out_of_budget = The budget of events ran out before every repair was tried
 trial_control_plane = the control plane
 trial_flapping_link = the flapping link
 trial_requests = requests to port { $port }
+trial_tasks = the tasks of { $service }
 trial_data = the data of { $service }
 next_sequence = No single command was enough. Run these in order:
+next_each_cause = Each cause needs its own repair. Run these in order:
+next_end_fault = End the fault:
 next_end_faults = End the faults that are still active:
 next_back_up_first = The new image could have changed the data of { $service }, so back it up first.
-next_partial = This helps only { $parts }:
-next_other_repair = This command repaired it:
 next_one_update = Make these changes in one update:
 next_only_wait = Give Swarm time:
 next_boot = { $several ->
@@ -53,4 +66,3 @@ next_resume_daemon = { $several ->
    *[false] Resume the daemon:
 }
 next_match_stack_file = Correct the stack file too if it differs, or the next deploy undoes this.
-next_other_cause = Repair another cause first:

@@ -211,6 +211,7 @@ why_duplicate_node = This hostname is listed twice: node { $id } ({ $state }) is
 why_not_a_member = { $node } is not a member of the swarm
 why_no_leader = The swarm has no leader
 why_leader = { $node } is the leader
+why_stale_leader = { $node } still reports itself as the leader
 why_role_promoting = worker (promotion to manager in progress)
 why_role_promotion_pending = worker (will be promoted to manager when it reconnects)
 why_role = { $role }

@@ -10,9 +10,10 @@ assessment_no_fault = Сбоев нет.
 assessment_command_failed = { $headline }, но команда не выполнилась.
 assessment_request_failed = { $headline }, но запрос не прошёл.
 assessment_swarm = Кластер { $node }
-assessment_quorum = Кворум: доступно менеджеров { $reachable } из { $total }, нужно { $needed }. { $spare ->
-    [0] Запаса нет.
-   *[other] Допустимо отказов: { $spare }.
+assessment_quorum = Кворум: доступно менеджеров { $reachable } из { $total }, нужно { $needed }.{ $spare ->
+    [none] { "" }
+    [0] { " " }Запаса нет.
+   *[other] { " " }Допустимо отказов: { $spare }.
 }
 answer_piped = `why` читает строку до конца и принял `{ $name }` за имя; заключите его в скобки: `(why) | head -3`
 
@@ -85,7 +86,6 @@ evidence_count_lags = Так считают менеджеры. На самом 
 evidence_role_changed = Состав менеджеров последний раз изменён в { $time } командой `{ $command }`
 cause_alias_removed = Имя { $name } было псевдонимом { $service }, пока обновление его не убрало.
 next_obeyed_spec = Swarm лишь выполнил спецификацию сервиса. Посмотреть её:
-cause_cpu_shared = { $name } не хватает CPU, потому что на узле { $node } процессор занимают ещё и { $others }.
 next_cpu_use = Это время задаёт ключ образа `cpu`. Посмотреть загрузку CPU:
 next_image_times = Это свойство образа, а не настройка Swarm. Посмотреть задачи, между которыми делятся запросы:
 cause_node_changed = Последним менялся узел { $node }: в { $time }, командой `{ $command }`.

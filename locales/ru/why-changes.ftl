@@ -17,7 +17,11 @@ cause_under_way = Идёт { $rollback ->
     [true] откат
    *[false] обновление
 } { $service }.
-cause_replacing_pending = Каждую задачу прежней спецификации в состоянии Pending Swarm ждёт до минуты.
+cause_replacing_pending = { $is_pending ->
+    [true] Каждую задачу прежней спецификации в состоянии Pending Swarm ждёт до минуты.
+   *[false] Неисправная задача прежней спецификации ещё не заменена.
+}
+cause_stop_outlasts_wait = Swarm ждёт старую задачу только минуту, поэтому замена уже работает рядом с ней.
 cause_file_removed = { $name } не запускается, потому что объект { $kind } { $file } удалён. У нового объекта с тем же именем будет другой ID.
 cause_port_held = { $service } всё ещё публикует порт { $port }.
 evidence_load = Неудачных запросов нагрузки: { $failed } из { $total }.

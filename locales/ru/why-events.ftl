@@ -2,6 +2,10 @@
 
 why_command = на { $node } выполнена команда `{ $command }`
 why_repair = выполнена команда `{ $command }`
+why_flap = нестабильный канал между { $a } и { $b } { $down ->
+    [true] отключился
+   *[false] включился
+}
 why_firewall_rule = `ufw` на { $node } { $is_closed ->
     [true] закрыл
    *[false] открыл

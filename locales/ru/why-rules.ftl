@@ -407,7 +407,10 @@ cause_quorum_degraded = { $count ->
     [0] , и при следующем отказе кворум будет потерян ({ $reachable } из { $total }).
    *[other] , но кворум есть ({ $reachable } из { $total }).
 }
-cause_quorum_holds = Кворум есть: доступно менеджеров { $reachable } из { $total }, нужно { $needed }. Допустимо отказов менеджеров: { $spare }.
+cause_quorum_holds = Кворум есть: доступно менеджеров { $reachable } из { $total }, нужно { $needed }.{ $spare ->
+    [none] { "" }
+   *[other] { " " }Допустимо отказов менеджеров: { $spare }.
+}
 cause_electing = Кворум менеджеров доступен, но лидер ещё не выбран.
 cause_leader_cut_off = Лидер { $node } потерял большинство. Остальные менеджеры ещё не выбрали нового лидера.
 evidence_without_quorum = Запущенные задачи работают, но ничего не планируется и не меняется.

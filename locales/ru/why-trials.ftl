@@ -2,8 +2,14 @@ trial_serving = Проверено на копии: запросы { $again ->
     [true] снова обслуживаются
    *[false] обслуживаются
 } не позже чем через { $time }.
-trial_recovered = Проверено на копии. Восстановлено в пределах { $time }: { $parts }.
-trial_helped = Проверено на копии: это устраняет только часть проблемы.
+trial_recovered = Проверено на копии: { $readings }.
+trial_answers = { $what } проходят через { $time }
+trial_writes = изменения
+trial_all_requests = запросы
+trial_requests_to = запросы к { $service }
+trial_replicas = у { $services } работает { $running } из { $desired } реплик через { $time }
+trial_both = { $first }, а { $second }
+trial_found_later = На копии это обнаружилось после первого исправления.
 trial_left = Не исправлено: { $parts }.
 trial_gain = Проверено на копии: { $gain } в пределах { $time }.
 trial_managers = доступно менеджеров { $reachable } из { $total }
@@ -11,9 +17,8 @@ trial_nodes_ready = { $nodes } { $count ->
     [1] перешёл
    *[other] перешли
 } в Ready
-trial_cause_gone = Проверено на копии: через { $time } этой причины уже не было.
-trial_election = Выборы лидера ненадолго прервали управление.
-trial_recovers_alone = На копии без вмешательства восстановлено в пределах { $time }: { $parts }.
+trial_election = Выборы лидера прервали управление.
+trial_recovers_alone = На копии без вмешательства { $readings }.
 trial_settles_alone = На копии без вмешательства изменение завершилось в пределах { $time }.
 trial_still_changing = На копии без вмешательства изменение не завершилось и через { $time }.
 trial_alone_fails = На копии без вмешательства не восстановлено и через { $time }: { $parts }.
@@ -27,12 +32,13 @@ trial_out_of_budget = Лимит событий исчерпан раньше, �
 trial_control_plane = управление кластером
 trial_flapping_link = нестабильный канал
 trial_requests = запросы на порт { $port }
+trial_tasks = задачи { $service }
 trial_data = данные { $service }
 next_sequence = Одной команды не хватило. Выполните по порядку:
+next_each_cause = Каждую причину нужно устранить отдельно. Выполните по порядку:
+next_end_fault = Устраните сбой:
 next_end_faults = Устраните действующие сбои:
 next_back_up_first = Новый образ мог изменить данные { $service }, поэтому сначала сделайте резервную копию.
-next_partial = Это поможет только частично ({ $parts }):
-next_other_repair = Помогла эта команда:
 next_one_update = Внесите эти изменения одним обновлением:
 next_only_wait = Дайте Swarm время:
 next_boot = { $several ->
@@ -48,4 +54,3 @@ next_resume_daemon = { $several ->
    *[false] Возобновите работу демона:
 }
 next_match_stack_file = Исправьте и файл стека, если он отличается, иначе deploy это отменит.
-next_other_cause = Сначала устраните другую причину:

@@ -211,6 +211,7 @@ why_duplicate_node = Это имя есть в списке дважды: зап
 why_not_a_member = { $node } не является узлом swarm
 why_no_leader = В swarm нет лидера
 why_leader = { $node } — лидер
+why_stale_leader = { $node } всё ещё считает себя лидером
 why_role_promoting = рабочий узел (идёт повышение до менеджера)
 why_role_promotion_pending = рабочий узел (станет менеджером, когда подключится)
 why_role =

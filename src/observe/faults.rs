@@ -41,14 +41,58 @@ impl FaultKind {
     }
 }
 
+/// Identifies a fault for as long as it is in force.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum FaultId {
+    Host(FaultKind, HostId),
+    Links(FaultKind, LinkSet),
+    Port(HostId, u16),
+    /// A slow disk can be full too.
+    SlowDisk(HostId),
+    /// The registry is down or slow for all hosts.
+    Registry,
+}
+
+impl FaultId {
+    pub(crate) fn kind(&self) -> FaultKind {
+        match self {
+            Self::Host(kind, _) | Self::Links(kind, _) => *kind,
+            Self::Port(..) => FaultKind::Port,
+            Self::SlowDisk(_) => FaultKind::Disk,
+            Self::Registry => FaultKind::Registry,
+        }
+    }
+
+    /// The hosts that it affects directly.
+    pub(crate) fn hosts(&self) -> BTreeSet<HostId> {
+        match self {
+            Self::Host(_, host) | Self::Port(host, _) | Self::SlowDisk(host) => [*host].into(),
+            Self::Links(_, links) => links.hosts().into_iter().collect(),
+            Self::Registry => BTreeSet::new(),
+        }
+    }
+
+    /// Whether it is a fault of the link between two hosts.
+    pub(crate) fn has_link(&self, a: HostId, b: HostId) -> bool {
+        matches!(self, Self::Links(_, links) if links.contains(a, b))
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct ActiveFault {
+    pub(crate) id: FaultId,
     pub(crate) kind: FaultKind,
     /// The hosts that it affects directly.
     pub(crate) hosts: BTreeSet<HostId>,
     pub(crate) description: Text,
     /// One lab command.
     pub(crate) repair: String,
+}
+
+impl ActiveFault {
+    fn new(id: FaultId, description: Text, repair: String) -> Self {
+        Self { kind: id.kind(), hosts: id.hosts(), id, description, repair }
+    }
 }
 
 /// Every fault of a host, a daemon, a link, a port, a disk, a clock or the registry, in the order of repair.
@@ -62,8 +106,8 @@ pub(crate) fn in_force(world: &World) -> Vec<ActiveFault> {
         faults.push(poor.links.fault(FaultKind::Link, poor.description(world), poor.repair(world)));
     }
     for host in world.hosts() {
-        for (kind, description, repair) in of_host(world, host) {
-            faults.push(ActiveFault { kind, hosts: [host.id].into(), description, repair });
+        for (id, description, repair) in of_host(world, host) {
+            faults.push(ActiveFault::new(id, description, repair));
         }
     }
     faults.extend(registry(world));
@@ -132,37 +176,49 @@ fn cuts(world: &World) -> Vec<ActiveFault> {
     faults
 }
 
-fn of_host(world: &World, host: &Host) -> Vec<(FaultKind, Text, String)> {
+fn of_host(world: &World, host: &Host) -> Vec<(FaultId, Text, String)> {
     let net = &world.env.net;
     let name = &host.name;
     let mut faults = Vec::new();
     if net.interface(host.id).unplugged {
-        faults.push((FaultKind::Interface, t!(active_unplugged, name), format!("heal {name}")));
+        faults.push((FaultId::Host(FaultKind::Interface, host.id), t!(active_unplugged, name), format!("heal {name}")));
     }
     let rules = net.blocked_by_faults().chain(net.blocked_out()).filter(|(id, _)| *id == host.id);
     for rule @ (_, port) in BTreeSet::from_iter(rules) {
         let inbound = net.blocked_by_faults().any(|other| other == rule);
-        faults.push((FaultKind::Port, t!(active_port, name, port, inbound), format!("unblock {name} {port}")));
+        faults.push((
+            FaultId::Port(host.id, port),
+            t!(active_port, name, port, inbound),
+            format!("unblock {name} {port}"),
+        ));
     }
     if host.disk.full {
         let stops_raft = host.manages() && host.is_log_full(&world.env.rules);
         let description = if stops_raft { t!(active_disk_exhausted, name) } else { t!(active_disk_full, name) };
-        faults.push((FaultKind::Disk, description, format!("disk {name} ok")));
+        faults.push((FaultId::Host(FaultKind::Disk, host.id), description, format!("disk {name} ok")));
     }
     if host.disk.latency > world.env.settings.disk_latency.max(Duration::from_micros(1)) {
         let description = t!(active_disk_slow, name, latency = host.disk.latency);
-        faults.push((FaultKind::Disk, description, format!("disk {name} ok")));
+        faults.push((FaultId::SlowDisk(host.id), description, format!("disk {name} ok")));
     }
     if !host.clock.is_in_sync() {
         let description = t!(active_clock, name, error = format_clock(host.clock, world.now()));
-        faults.push((FaultKind::Clock, description, format!("clock {name} ok")));
+        faults.push((FaultId::Host(FaultKind::Clock, host.id), description, format!("clock {name} ok")));
     }
     match host.daemon {
-        DaemonState::Off => faults.push((FaultKind::Power, t!(active_off, name), format!("boot {name}"))),
-        DaemonState::Killed | DaemonState::Stopped => {
-            faults.push((FaultKind::Daemon, t!(active_daemon, name), format!("boot {name} daemon")));
+        DaemonState::Off => {
+            faults.push((FaultId::Host(FaultKind::Power, host.id), t!(active_off, name), format!("boot {name}")))
         }
-        _ if host.is_paused() => faults.push((FaultKind::Pause, t!(active_paused, name), format!("resume {name}"))),
+        DaemonState::Killed | DaemonState::Stopped => {
+            faults.push((
+                FaultId::Host(FaultKind::Daemon, host.id),
+                t!(active_daemon, name),
+                format!("boot {name} daemon"),
+            ));
+        }
+        _ if host.is_paused() => {
+            faults.push((FaultId::Host(FaultKind::Pause, host.id), t!(active_paused, name), format!("resume {name}")))
+        }
         DaemonState::Starting | DaemonState::Running => {}
     }
     faults
@@ -175,7 +231,7 @@ fn registry(world: &World) -> Vec<ActiveFault> {
         let name = world.env.name(host);
         let description = t!(active_registry_lost, name);
         let repair = format!("registry up for {name}");
-        faults.push(ActiveFault { kind: FaultKind::Registry, hosts: [host].into(), description, repair });
+        faults.push(ActiveFault::new(FaultId::Host(FaultKind::Registry, host), description, repair));
     }
     let description = if registry.is_down() {
         t!(active_registry_down)
@@ -184,6 +240,6 @@ fn registry(world: &World) -> Vec<ActiveFault> {
     } else {
         return faults;
     };
-    faults.push(ActiveFault { kind: FaultKind::Registry, hosts: [].into(), description, repair: "registry up".into() });
+    faults.push(ActiveFault::new(FaultId::Registry, description, "registry up".into()));
     faults
 }

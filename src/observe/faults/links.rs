@@ -1,6 +1,6 @@
 //! Groups the links that have the same fault, so that one sentence and one `link` command cover them.
 
-use super::{ActiveFault, FaultKind, names};
+use super::{ActiveFault, FaultId, FaultKind, names};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::net::{HostId, LinkSpec, Quality};
@@ -100,6 +100,12 @@ impl LinkSet {
         pairs
     }
 
+    /// Whether every link is cut in some direction, so that its other settings have no effect.
+    pub(crate) fn is_down(&self, world: &World) -> bool {
+        let net = &world.env.net;
+        self.pairs(net.len()).into_iter().all(|(a, b)| net.is_cut(a, b) || net.is_cut(b, a))
+    }
+
     /// The subject of a sentence, in the singular.
     pub(crate) fn text(&self, world: &World) -> Text {
         match (self, &self.hosts()[..]) {
@@ -123,7 +129,7 @@ impl LinkSet {
     }
 
     pub(super) fn fault(&self, kind: FaultKind, description: Text, repair: String) -> ActiveFault {
-        ActiveFault { kind, hosts: self.hosts().into_iter().collect(), description, repair }
+        ActiveFault::new(FaultId::Links(kind, self.clone()), description, repair)
     }
 }
 
@@ -226,6 +232,10 @@ impl PoorLinks {
     pub(crate) fn quality(&self, world: &World) -> Quality {
         let net = &world.env.net;
         net.quality_of(self.settings.iter().fold(net.default_link(), |link, setting| setting.apply(link)))
+    }
+
+    pub(crate) fn id(&self) -> FaultId {
+        FaultId::Links(FaultKind::Link, self.links.clone())
     }
 
     pub(crate) fn limits_mtu(&self) -> bool {

@@ -15,9 +15,8 @@ use crate::observe::words::{docker_name, docker_name_of};
 use crate::swarm::object::{NodeState, Task, TaskKey, TaskState, UpdateFailures, UpdateState};
 use crate::swarm::scheduler::Policy;
 use crate::swarm::store::{ChangeReason, Decision};
-use crate::swarm::world::FaultRole;
-use crate::swarm::world::PrivateFault;
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{Fault, FaultRole, PrivateFault};
 
 impl History<'_> {
     /// Describes the record at `at`, with its reason.
@@ -300,13 +299,18 @@ impl History<'_> {
             Some(FaultRole::Repair) => t!(why_repair, command),
             _ => t!(why_fault, command),
         };
-        match self.world.env.private_fault(self.records[at]) {
-            Some((_, &PrivateFault::Firewall { host, port, is_closed })) => {
-                let rule = t!(why_firewall_rule, node = self.world.env.name(host), port, is_closed);
-                t!(reworded, shown = rule, earlier = injection)
+        let env = &self.world.env;
+        let is_flap = matches!(self.cause(at).and_then(|cause| self.fault(cause)), Some(Fault::LinkFlaps { .. }));
+        let shown = match (self.private_fault(at), self.fault(at)) {
+            (Some(&PrivateFault::Firewall { host, port, is_closed }), _) => {
+                t!(why_firewall_rule, node = env.name(host), port, is_closed)
             }
-            _ => injection,
-        }
+            (_, Some(&Fault::LinkDown { a, b, down })) if is_flap => {
+                t!(why_flap, a = env.name(a), b = env.name(b), down)
+            }
+            _ => return injection,
+        };
+        t!(reworded, shown, earlier = injection)
     }
 
     /// The reason for a start request, based on why the task was held back at its creation.

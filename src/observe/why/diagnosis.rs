@@ -42,6 +42,8 @@ mod plan;
 mod ports;
 mod proxy;
 mod quorum;
+mod ranking;
+mod reading;
 mod refusal;
 mod repair;
 mod replicas;

@@ -164,6 +164,30 @@ impl World {
         members
     }
 
+    /// The leader and the members that work with it. Empty if there is no leader, or it has lost its majority and not
+    /// noticed yet.
+    pub(crate) fn followers<'a>(&self, members: &[RaftMember<'a>]) -> Vec<RaftMember<'a>> {
+        let Some((leader, manager)) = self.swarm_leader().filter(|(host, _)| !self.host(*host).is_paused()) else {
+            return Vec::new();
+        };
+        let backoffs = self.blocking_backoffs();
+        let mut connected = members.to_vec();
+        connected.retain(|member| {
+            let host = member.host;
+            let waits = backoffs.iter().any(|backoff| backoff.involves(host.id));
+            let knows = member.manager().is_some_and(|own| own.peers.get(manager.member).is_some());
+            // It restarts again and again, and seems to be up until its first write.
+            let lacks_space = host.broken.is_some() && host.is_log_full(&self.env.rules);
+            let is_in_contact = host.id == leader || (knows && !waits && self.raft_connected(host.id, leader));
+            member.is_up() && !lacks_space && is_in_contact
+        });
+        let needed = Quorum::majority_of(members.len());
+        let mut heard = connected.clone();
+        heard.retain(|member| member.host.id == leader || manager.peers.get(member.id).is_some_and(|peer| peer.active));
+        // `docker node ls` lags behind the connections. That lowers the count, but the next write restores a majority.
+        [heard, connected].into_iter().find(|group| group.len() >= needed).unwrap_or_default()
+    }
+
     /// Whether Raft messages pass in both directions, in time for a write that begins now.
     pub(crate) fn raft_connected(&self, a: HostId, b: HostId) -> bool {
         a == b || (self.raft_ports_are_open(a, b) && self.link_carries_raft(a, b))

@@ -50,6 +50,10 @@ fn a_failed_check_leads_with_its_cause() {
         ("blip.toml", "--dispatcher-heartbeat 2s"),
         ("parallel.toml", "--update-parallelism 4"),
         ("open-port.toml", "db publishes"),
+        ("slow-disk.toml", "disk of manager m1"),
+        ("slow-registry.toml", "The registry delays pulls"),
+        ("flap.toml", "the flapping link between"),
+        ("stays-down.toml", "app.1"),
     ] {
         let answer = explanation(&sandbox, file);
         assert!(answer.split("Next:").next().unwrap().contains(cause), "{file}: {answer}");
@@ -212,7 +216,7 @@ fn the_answers_in_a_lab_are_true() {
     let sandbox = cases("labs");
     for (arguments, pattern) in [
         ("pending-after-rollback.lab", "does not retry"),
-        ("demoted.lab", "w1 was demoted.*cause was gone"),
+        ("demoted.lab", "w1 was demoted.*3 of 3 managers reachable"),
         ("--managers 1 --workers 2 open-times.lab", "refused.*`why request 1`"),
         ("--managers 1 --workers 2 hostname-bind.lab", "^m1 m1$"),
         ("--managers 1 --workers 2 to-host-mode.lab", "Services: serving.*address already in use"),

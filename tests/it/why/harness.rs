@@ -28,7 +28,10 @@ impl WhyHarness {
 
     pub fn new(mut config: WorldConfig) -> Self {
         config.catalogue = built_in_images();
-        let mut session = Session::new(&config);
+        Self::of(Session::new(&config))
+    }
+
+    pub fn of(mut session: Session) -> Self {
         let terminal = session.open(HostId(0), None);
         Self { session, terminal }
     }

@@ -3,6 +3,8 @@
 mod addresses;
 mod assessment;
 mod chains;
+mod claims;
+mod classroom;
 mod focus;
 mod harness;
 mod images;

@@ -128,8 +128,8 @@ fn every_cut_is_named_although_one_command_heals_them_all() {
     let mut lab = WhyHarness::swarm(1, 3, 0);
     lab.run("cut m1 -> m2; cut m1 -> m3; wait 1m");
     let facts = lab.assessment().facts();
-    let ends = all_stated(&facts, "active_one_way").into_iter().map(|cut| argument(cut, "to"));
-    assert_eq!(Vec::from_iter(ends), ["m2", "m3"]);
+    let cuts = ["active_one_way", "cause_link_down"].into_iter().flat_map(|kind| all_stated(&facts, kind));
+    assert_eq!(Vec::from_iter(cuts.map(|cut| argument(cut, "to"))), ["m2", "m3"]);
 }
 
 #[test]

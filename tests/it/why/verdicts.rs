@@ -46,7 +46,7 @@ fn state(verdicts: &Fact, states: &[&'static str]) -> &'static str {
 }
 
 /// Whether each request succeeded.
-fn send_requests(world: &World) -> Vec<bool> {
+pub fn send_requests(world: &World, port: u16) -> Vec<bool> {
     let mut copy = world.clone();
     let is_in_service = |host: &Host| {
         host.daemon == DaemonState::Running || (host.daemon != DaemonState::Off && host.network.ingress().is_some())
@@ -54,7 +54,7 @@ fn send_requests(world: &World) -> Vec<bool> {
     for host in world.hosts().iter().filter(|host| is_in_service(host)) {
         for _ in 0..REQUESTS_PER_NODE {
             let origin = RequestOrigin::Client(ClientId(u32::MAX));
-            copy.ask(RequestSource::Outside, (host.interface, 80), Some(REQUEST_TIMEOUT), origin);
+            copy.ask(RequestSource::Outside, (host.interface, port), Some(REQUEST_TIMEOUT), origin);
         }
     }
     let mut events = Vec::new();
@@ -71,7 +71,7 @@ fn send_requests(world: &World) -> Vec<bool> {
 
 fn predicts_requests(lab: &WhyHarness, verdicts: &Fact) -> bool {
     let world = lab.session.world();
-    let results = send_requests(world);
+    let results = send_requests(world, 80);
     let some_succeed = results.contains(&true);
     let some_fail = results.contains(&false);
     match state(verdicts, &SERVICES) {
@@ -88,7 +88,7 @@ fn predicts_requests(lab: &WhyHarness, verdicts: &Fact) -> bool {
 }
 
 /// The number of managers on which a write succeeds.
-fn count_writes(lab: &WhyHarness) -> usize {
+pub fn count_writes(lab: &WhyHarness) -> usize {
     let mut copy = lab.clone();
     let mut terminals = Vec::new();
     for host in lab.session.world().hosts().iter().filter(|host| host.manager.is_some()) {

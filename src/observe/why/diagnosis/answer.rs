@@ -4,9 +4,11 @@ use super::assessment::{Assessment, Entry, Level};
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, argument, message_id, shortened, some_of};
 use super::harm::Part;
-use super::{caution, group, plan, repair, stack};
+use super::repair::{self, Advised};
+use super::{caution, group, plan, stack};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
+use crate::observe::faults::ActiveFault;
 use crate::observe::why::Explanation;
 use crate::observe::why::explanation::Line;
 use crate::shell::quote;
@@ -14,6 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of further findings that are listed.
 const MAX_OTHERS: usize = 3;
+/// Maximum number of faults that are listed besides them.
+const MAX_FAULTS: usize = 8;
 /// Number of links that are shown from the root end of a chain.
 const ROOT_LINKS: usize = 3;
 /// Maximum length of a command in a cause.
@@ -42,7 +46,7 @@ impl Answer<'_> {
         let Some(first) = findings.next() else {
             return three_parts(self.cx, from_events(lines).advise(t!(next_events)).run(full));
         };
-        let mut first = self.tried(first);
+        let Advised { finding: mut first, mut others, .. } = self.tried(first);
         if let Some(Line::Note(status)) = lines.first() {
             first.evidence.insert(0, Line::Detail(status.clone()));
         }
@@ -50,10 +54,8 @@ impl Answer<'_> {
             first = first.fact(root(lines).map(|(event, time)| t!(evidence_root, event, time)));
         }
         first.command = first.command.or(full);
-        let others = findings.filter(|finding| finding.severity != Severity::Status);
-        let others: Vec<Text> = others.map(|finding| finding.summary()).collect();
-        let mut out = three_parts(self.cx, first);
-        list(&mut out, others, MAX_OTHERS);
+        others.extend(findings.filter(|finding| finding.severity != Severity::Status));
+        let mut out = self.with_others(first, others);
         if matches!(self.subject, "quorum" | "leader" | "last") {
             out.extend(super::partition::prompt_advice(self.cx).map(Line::Note));
         }
@@ -64,31 +66,51 @@ impl Answer<'_> {
     pub(super) fn with_path(&self, findings: Vec<Finding>, path: &Explanation) -> Explanation {
         let mut findings = findings.into_iter();
         let Some(first) = findings.next() else { return path.clone() };
-        let others = findings.filter(|other| other.cause != first.cause).map(|other| other.summary()).collect();
-        let mut finding = self.tried(first);
+        let Advised { mut finding, mut others, .. } = self.tried(first);
+        others.extend(findings);
         let quoted = path.to_string();
         finding.reversed.retain(|own| argument(own, "command").is_none_or(|line| !quoted.contains(&line.to_string())));
         let path = path.lines.iter().filter(|line| **line != Line::Blank).cloned().collect();
-        let mut out = three_parts(self.cx, finding.lines([Line::Indented(path)]));
-        list(&mut out, others, MAX_OTHERS);
+        self.with_others(finding.lines([Line::Indented(path)]), others)
+    }
+
+    /// The first finding and a list of the others. An answer about a problem or a failed check names the faults too.
+    fn with_others(&self, first: Finding, mut others: Vec<Finding>) -> Explanation {
+        let mut causes = BTreeSet::from([first.cause.to_string()]);
+        others.retain(|other| causes.insert(other.cause.to_string()));
+        let mut out = three_parts(self.cx, first.clone());
+        if is_problem(&first) || !self.cx.focus.subjects.is_empty() {
+            also_found(
+                self.cx,
+                &mut out,
+                &first,
+                others.iter().map(|it| (it.clone(), it.summary())).collect(),
+                MAX_OTHERS,
+            );
+        } else {
+            list(&mut out, others.iter().map(Finding::summary).collect(), MAX_OTHERS);
+        }
         out
     }
 
     /// Looks for a repair of the subject, and of whatever else suffers from the finding's cause.
-    fn tried(&self, finding: Finding) -> Finding {
+    fn tried(&self, finding: Finding) -> Advised {
         let Self { cx, assessment, subject, .. } = *self;
-        let Some(lab) = cx.lab else { return finding };
-        let is_problem = finding.severity < Severity::Note || finding.level > Some(Level::Healthy);
+        let is_problem = is_problem(&finding);
         let is_request = subject.split(' ').next() == Some("request");
         let alike: Vec<&Entry> =
             assessment.entries.iter().filter(|entry| entry.finding.cause == finding.cause).collect();
-        repair::advise(cx, lab, assessment, finding, &|part| {
+        repair::advise(cx, assessment, (subject, finding), &|part| {
             let service = part.service().and_then(|name| cx.service(name));
             let is_subject = service.is_some_and(|own| **own.name() == *subject || stack::of(own) == Some(subject))
                 || (is_request && matches!(part, Part::Requests(_)));
             is_problem && (is_subject || alike.iter().any(|entry| entry.reports(cx, part)))
         })
     }
+}
+
+fn is_problem(finding: &Finding) -> bool {
+    finding.severity < Severity::Note || finding.level > Some(Level::Healthy)
 }
 
 /// Starts an answer with a sentence.
@@ -187,6 +209,28 @@ pub(crate) fn without_repair(mut answer: Explanation) -> Explanation {
         answer.note(t!(lesson_why_withheld));
     }
     answer
+}
+
+/// Lists up to `limit` other causes by their texts, and then each fault in force that the answer has not named.
+pub(super) fn also_found(
+    cx: &Context<'_>,
+    out: &mut Explanation,
+    first: &Finding,
+    others: Vec<(Finding, Text)>,
+    limit: usize,
+) {
+    let (others, mut items): (Vec<Finding>, Vec<Text>) = others.into_iter().unzip();
+    let shown = others.len().min(limit);
+    let named = Vec::from_iter(others[..shown].iter().chain([first]).flat_map(|finding| &finding.faults));
+    let unnamed = cx.faults().iter().filter(|fault| !named.contains(&&fault.id));
+    let faults = Vec::from_iter(unnamed.map(|fault| with_repair(cx, fault)));
+    let most = shown + faults.len().min(MAX_FAULTS);
+    items.splice(shown..shown, faults);
+    list(out, items, most);
+}
+
+pub(super) fn with_repair(cx: &Context<'_>, fault: &ActiveFault) -> Text {
+    t!(answer_fault, fault = Finding::of_fault(cx, fault).cause, command = fault.repair)
 }
 
 pub(super) fn list(out: &mut Explanation, others: Vec<Text>, limit: usize) {

@@ -8,8 +8,8 @@ use super::replicas::Replicas;
 use super::status::{self, ServiceStatus, Serving};
 pub(crate) use super::verdict::{Tone, Verdict};
 use super::{
-    Question, command, configuration, failure, link, membership, network, node, ports, proxy, quorum, replicas,
-    request, service,
+    Question, command, configuration, failure, link, membership, network, node, ports, proxy, quorum, ranking,
+    replicas, request, service,
 };
 use crate::i18n::{Text, t};
 use crate::net::Quality;
@@ -18,7 +18,6 @@ use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::swarms::Swarm;
 use crate::swarm::world::{DaemonState, Host, Probe, Prober, World};
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 /// Maximum number of services whose failed probe is explained. Each takes a copy of the world.
 const MAX_PROBED: usize = 4;
@@ -99,6 +98,11 @@ impl Entry {
         Self { subject: subject.to_owned(), finding, topic, level }
     }
 
+    /// Whether an error leaves a service without a running task.
+    pub(super) fn is_service_down(&self) -> bool {
+        matches!(self.topic, Topic::Service(_)) && self.level == Level::Down && self.finding.severity == Severity::Error
+    }
+
     /// Whether the user's own command or request failed, without harm to the swarm.
     pub(super) fn is_attempt(&self) -> bool {
         let has_failed = self.topic == Topic::Command || self.finding.severity == Severity::Error;
@@ -122,7 +126,7 @@ impl Entry {
     }
 
     /// Sorts the most harmful first. A failed attempt is what its user asks about, so only a fault precedes it.
-    fn rank(&self) -> impl Ord + use<> {
+    pub(super) fn rank(&self) -> impl Ord + use<> {
         let (finding, level) = (&self.finding, if self.is_attempt() { Level::Changing } else { self.level });
         let explains_more = finding.lead.is_some() && level > Level::Healthy;
         (
@@ -176,10 +180,16 @@ pub(crate) struct Assessment {
     pub(crate) headline: Text,
     /// The managers that the leader reaches.
     pub(crate) quorum: Quorum,
+    /// How many more of them may fail.
+    margin: Text,
     /// Which side has the quorum, if the swarm is partitioned.
     partition: Option<Text>,
     /// In the order of the rules.
     pub(super) entries: Vec<Entry>,
+    /// Those with distinct causes, in the order of [`ranking`].
+    pub(super) ranked: Vec<Entry>,
+    /// Why the probes of the first failing services fail.
+    pub(super) probed: Vec<Entry>,
     /// The commands and requests that failed too long ago to be mentioned unasked.
     earlier: Vec<Entry>,
     pub(super) statuses: Vec<ServiceStatus>,
@@ -233,8 +243,9 @@ impl Assessment {
         let (mut entries, earlier): (Vec<Entry>, _) =
             entries(cx).into_iter().partition(|entry| is_current(cx, &entry.finding));
         let statuses = status::statuses(cx, |_| true);
+        let probed = probe_failures(cx, &statuses);
         if entries.iter().all(|entry| matches!(entry.level, Level::Healthy | Level::AtRisk) || entry.is_quorum_loss()) {
-            let mut probed = probe_failures(cx, &statuses);
+            let mut probed = probed.clone();
             for risk in entries.iter().filter(|entry| entry.level == Level::AtRisk) {
                 probed.retain(|new| new.finding.cause != risk.finding.cause && !new.finding.is("cause_last_hop"));
             }
@@ -266,6 +277,9 @@ impl Assessment {
             headline,
             quorum: cx.quorum,
             partition: cx.partition().map(|partition| partition.headline(cx)),
+            margin: quorum::margin(cx),
+            ranked: ranking::rank(cx, &entries, &probed, &statuses),
+            probed,
             entries,
             earlier,
             statuses,
@@ -308,36 +322,29 @@ impl Assessment {
         [&self.services, &self.control_plane]
     }
 
-    /// The entries with distinct causes, the most harmful first.
-    pub(super) fn ranked(&self) -> Vec<&Entry> {
-        let shown = self.entries.iter().filter(|entry| entry.finding.severity != Severity::Status);
-        let (mut entries, mut seen): (Vec<&Entry>, _) = (shown.collect(), BTreeSet::new());
-        entries.sort_by_key(|entry| entry.rank());
-        entries.retain(|entry| seen.insert(&entry.finding.cause));
-        entries
+    /// Whether a finding about a subject, made at another moment, holds now. It may name another task of its service.
+    pub(super) fn has(&self, subject: &str, finding: &Finding) -> bool {
+        let service = self.statuses.iter().find(|status| subject.split('.').next() == Some(&*status.name));
+        self.entries.iter().chain(&self.probed).any(|entry| {
+            let is_alike = entry.finding.is(message_id(&finding.cause)) && !entry.finding.is_past;
+            entry.finding.has_cause_of(finding)
+                || (is_alike && finding.faults.is_empty() && service.is_none_or(|own| *own.name == *entry.subject))
+        })
     }
 
-    fn worst(&self) -> Option<&Finding> {
-        let worst = self.entries.iter().filter(|entry| entry.level == self.level && entry.level > Level::Healthy);
-        worst.min_by_key(|entry| entry.rank()).map(|entry| &entry.finding)
-    }
-
-    /// Why no request is served while the quorum is lost. The quorum alone would read as the reason.
-    fn failure_without_quorum(&self) -> Option<&Finding> {
-        if self.services.tone != Tone::Bad || !self.entries.iter().any(Entry::is_quorum_loss) {
-            return None;
-        }
-        self.entries.iter().find(|entry| matches!(entry.topic, Topic::Request)).map(|entry| &entry.finding)
+    /// The ranked findings that make the swarm less than healthy.
+    fn causes(&self) -> impl Iterator<Item = &Finding> {
+        self.ranked.iter().filter(|entry| entry.level > Level::Healthy).map(|entry| &entry.finding)
     }
 
     /// What makes the swarm less than healthy, or that nothing does.
     pub(crate) fn sentence(&self) -> Text {
-        self.worst().map_or_else(|| t!(assessment_no_fault), Finding::summary)
+        self.causes().next().map_or_else(|| t!(assessment_no_fault), Finding::summary)
     }
 
     /// The main cause, for a banner. It leaves the count of replicas to the table of services.
     pub(crate) fn cause(&self) -> Option<Text> {
-        let finding = self.failure_without_quorum().or_else(|| self.worst())?;
+        let finding = self.causes().next()?;
         Some(match (message_id(&finding.cause), argument(&finding.cause, "service")) {
             ("cause_converging", Some(service)) => t!(verdict_tasks_changing, service),
             ("cause_short_of_tasks", Some(service)) => t!(verdict_tasks_missing, service),
@@ -348,10 +355,8 @@ impl Assessment {
 
     /// The most harmful cause, apart from the existence of another swarm.
     pub(super) fn own_cause(&self) -> Option<Text> {
-        let is_own =
-            |entry: &&Entry| !entry.finding.is("cause_separate_swarm") && !entry.finding.is("cause_split_swarm");
-        let worst = self.ranked().into_iter().find(is_own)?;
-        (worst.level > Level::Healthy).then(|| worst.finding.summary())
+        let own = self.causes().find(|finding| !finding.is("cause_separate_swarm") && !finding.is("cause_split_swarm"));
+        own.map(Finding::summary)
     }
 
     /// The words before the first finding in the answer of `why`.
@@ -367,23 +372,20 @@ impl Assessment {
         }
     }
 
-    /// How many more managers may fail. `None` without a quorum.
-    pub(crate) fn margin(&self) -> Option<usize> {
-        self.quorum.reachable.checked_sub(self.quorum.needed())
-    }
-
     pub(crate) fn quorum_text(&self) -> Text {
         let (Quorum { reachable, total }, needed) = (self.quorum, self.quorum.needed());
-        match self.margin() {
-            _ if total == 0 => t!(picture_no_managers),
-            Some(spare) => t!(assessment_quorum, reachable, total, needed, spare),
-            None => t!(cause_quorum_lost, reachable, total, needed),
+        if total == 0 {
+            t!(picture_no_managers)
+        } else if self.quorum.is_lost() {
+            t!(cause_quorum_lost, reachable, total, needed)
+        } else {
+            t!(assessment_quorum, reachable, total, needed, spare = self.margin)
         }
     }
 
     /// The cause of each finding, the most harmful first.
     pub(crate) fn findings(&self) -> impl Iterator<Item = Text> {
-        self.ranked().into_iter().map(|entry| entry.finding.summary())
+        self.ranked.iter().map(|entry| entry.finding.summary())
     }
 }
 

@@ -1,25 +1,22 @@
-//! The commands that are worth a trial: those of the rules, and the reversals of recent changes and active faults.
+//! The repairs that are worth a trial: those of the findings, and the reversals of recent edits and of the faults in force.
 
-use super::assessment::{self, Assessment, Level};
+use super::assessment::{Assessment, Level};
 use super::context::Context;
 use super::finding::Finding;
 use super::focus::Aspect;
 use super::harm::{Part, Parts};
 use super::trial::Trials;
-use super::{caution, change, data, network};
+use super::{caution, change, data};
 use crate::i18n::{Text, t};
-use crate::observe::faults;
-use crate::swarm::network::{DATA_PORT, GOSSIP_PORT};
-use crate::swarm::world::SWARM_PORT;
+use crate::observe::faults::{self, FaultId, FaultKind};
 use crate::swarm::world::edits::{Edit, Edited};
 use std::collections::BTreeSet;
 
-/// Maximum number of changes whose reversal is proposed.
+/// Maximum number of edits, and of faults that no rule has noticed, whose reversal is proposed.
 const MAX_REVERSALS: usize = 8;
 
-/// Maximum number of repairs that an answer names one by one.
+/// Maximum number of faults whose repairs an answer names one by one.
 const MAX_SPELLED_OUT: usize = 3;
-pub(super) const HEAL_ALL: &str = "heal all";
 
 /// How much a command disturbs, least first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,20 +33,18 @@ pub(super) enum Disruption {
     Loss,
 }
 
+/// A command, with the findings or the edit that it belongs to.
 #[derive(Clone, Debug)]
 pub(super) struct Candidate<'a> {
     pub(super) command: String,
     pub(super) advice: Option<Text>,
+    pub(super) causes: Vec<Finding>,
     pub(super) reverses: Option<&'a Edit>,
     pub(super) disruption: Disruption,
 }
 
 impl<'a> Candidate<'a> {
-    pub(super) fn new(command: String, advice: Option<Text>) -> Self {
-        // A rule heals two hosts, which can leave the rest of a partition in place.
-        let command =
-            if command.starts_with("heal ") && !command.starts_with(HEAL_ALL) { "heal".to_owned() } else { command };
-        let advice = advice.or_else(|| purpose(&command));
+    pub(super) fn new(command: String, advice: Option<Text>, causes: Vec<Finding>) -> Self {
         let disruption = if caution::is_irreversible(&command) {
             Disruption::Loss
         } else if ["docker service ", "docker node ", "docker stack "].iter().any(|start| command.contains(start)) {
@@ -57,7 +52,17 @@ impl<'a> Candidate<'a> {
         } else {
             Disruption::Infrastructure
         };
-        Self { command, advice, reverses: None, disruption }
+        Self { command, advice, causes, reverses: None, disruption }
+    }
+
+    /// A finding's own command, if that changes something.
+    pub(super) fn of(trials: &Trials<'_>, finding: &Finding) -> Option<Self> {
+        let command = finding.command.clone().filter(|command| !trials.lab.is_query(command))?;
+        Some(Self::new(command, finding.advice.clone().or_else(|| purpose(finding)), vec![finding.clone()]))
+    }
+
+    pub(super) fn repairs(&self, finding: &Finding) -> bool {
+        self.causes.iter().any(|cause| finding.has_cause_of(cause))
     }
 
     /// The forms of the command that also pin a service to its data, if it may move. One copy on which the scheduler
@@ -83,7 +88,7 @@ impl<'a> Candidate<'a> {
         let mut candidates = Vec::new();
         for (command, advice) in forms {
             let advice = Some(Text::join([&reason].into_iter().chain(&advice), " "));
-            candidates.push(Self { command, advice, ..*self });
+            candidates.push(Self { command, advice, ..self.clone() });
         }
         candidates
     }
@@ -107,22 +112,20 @@ impl<'a> Candidate<'a> {
             _ if command.contains("service rollback") => t!(next_rollback),
             _ => t!(next_reverse_change),
         };
-        Some(Self { command, advice: Some(advice), reverses: Some(edit), disruption })
+        Some(Self { command, advice: Some(advice), causes: Vec::new(), reverses: Some(edit), disruption })
     }
 }
 
-/// What a command that ends a fault of a host or a link does, for the rules that give no advice.
-fn purpose(line: &str) -> Option<Text> {
-    let several = line.contains("; ");
-    let mut purposes = line.split("; ").map(|command| match command.split(' ').collect::<Vec<_>>()[..] {
-        ["boot", _] => Some(t!(next_boot, several)),
-        ["resume", _] => Some(t!(next_resume_daemon, several)),
-        [.., "start", "docker"] => Some(t!(next_start_daemon, several)),
-        ["link", ..] | [.., "eth0", "up"] => Some(t!(next_heal)),
+/// What the command of a finding about a fault does, for the rules that give no advice.
+fn purpose(finding: &Finding) -> Option<Text> {
+    let several = finding.faults.len() > 1;
+    match finding.faults.first()?.kind() {
+        FaultKind::Power => Some(t!(next_boot, several)),
+        FaultKind::Pause => Some(t!(next_resume_daemon, several)),
+        FaultKind::Daemon => Some(t!(next_start_daemon, several)),
+        FaultKind::Interface => Some(t!(next_heal)),
         _ => None,
-    });
-    let first = purposes.next()??;
-    purposes.all(|other| other.as_ref() == Some(&first)).then_some(first)
+    }
 }
 
 /// The candidates in the state of `cx`, which is the lab's or a copy's, the least disruptive first.
@@ -145,24 +148,18 @@ pub(super) fn propose<'a>(
     let reversals = edits.into_iter().filter_map(|edit| Candidate::reversal(cx, edit));
     let mut all: Vec<Candidate<'a>> = reversals.take(MAX_REVERSALS).collect();
 
-    let failing = assessment.statuses.iter().filter(|status| goal.contains(&Part::Clients(status.name.clone())));
-    let probed = assessment::probe_failures(cx, failing);
-    let entries = assessment.ranked().into_iter().chain(&probed).filter(|entry| entry.level >= Level::AtRisk);
-    for finding in first.into_iter().chain(entries.map(|entry| &entry.finding)) {
-        let command = finding.command.clone().filter(|command| !trials.lab.is_query(command));
-        // The advice of another finding would refer to a cause that the answer does not lead with.
-        let advice = if Some(finding) == first { finding.advice.clone() } else { Some(t!(next_other_repair)) };
-        all.extend(command.map(|command| Candidate::new(command, advice)));
-    }
-    all.extend(network_repairs(cx).into_iter().map(|command| Candidate::new(command, Some(t!(next_end_faults)))));
-
-    let faults = all.iter().filter(|candidate| candidate.disruption == Disruption::Infrastructure);
-    let mut together: Vec<&str> = faults.flat_map(|candidate| candidate.command.split("; ")).collect();
-    let mut seen = BTreeSet::new();
-    together.retain(|command| seen.insert(*command));
-    if together.len() > 1 {
-        all.push(Candidate::new(with_heal_all(cx, &together), Some(t!(next_end_faults))));
-    }
+    let probed = assessment.probed.iter().filter(|probe| goal.contains(&Part::Clients(probe.subject.as_str().into())));
+    let entries = assessment.ranked.iter().chain(probed).filter(|entry| entry.level >= Level::AtRisk);
+    let findings = first.into_iter().chain(entries.map(|entry| &entry.finding));
+    all.extend(findings.filter_map(|finding| Candidate::of(trials, finding)));
+    let own = cx
+        .faults()
+        .iter()
+        .filter(|fault| fault.hosts.iter().all(|host| cx.swarm.contains(*host)) || fault.kind.is_cut());
+    let mut unnoticed = Vec::from_iter(own.map(|fault| Finding::of_fault(cx, fault)));
+    unnoticed.retain(|fault| !all.iter().any(|candidate| candidate.repairs(fault)));
+    all.extend(unnoticed.iter().take(MAX_REVERSALS).filter_map(|fault| Candidate::of(trials, fault)));
+    all.extend(together(cx, &all));
     let mut seen = BTreeSet::new();
     all.retain(|candidate| seen.insert(candidate.command.clone()));
     all.sort_by_cached_key(|candidate| (caution::data_losses(cx, &candidate.command), candidate.disruption));
@@ -170,39 +167,30 @@ pub(super) fn propose<'a>(
     with_pins.collect()
 }
 
-/// Joins commands. If there are many, `heal all` takes the place of those that it covers.
-fn with_heal_all(cx: &Context<'_>, commands: &[&str]) -> String {
-    let line = commands.join("; ");
-    let faults = faults::in_force(cx.world);
-    let mut others = commands.to_vec();
-    others.retain(|command| faults.iter().all(|fault| fault.repair != *command));
-    if commands.len() - others.len() <= MAX_SPELLED_OUT || !faults::has_heal_all(cx.world) {
-        return line;
+/// The repairs of hosts and links as one line, if there are several. `heal all` stands for those of many faults.
+fn together<'a>(cx: &Context<'_>, candidates: &[Candidate<'_>]) -> Option<Candidate<'a>> {
+    let heals_all = cx.faults().len() > MAX_SPELLED_OUT && faults::has_heal_all(cx.world);
+    let mut commands = Vec::from_iter(heals_all.then_some("heal all"));
+    let mut causes: Vec<Finding> = Vec::new();
+    let mut repairs = Vec::from_iter(candidates.iter().filter(|it| it.disruption == Disruption::Infrastructure));
+    // This is the order of `heal all`, in which a daemon finds its clock and its disk sound.
+    repairs.sort_by_key(|it| it.causes.iter().flat_map(|cause| &cause.faults).map(FaultId::kind).max());
+    for candidate in repairs {
+        let mut named = candidate.causes.iter().flat_map(|cause| &cause.faults);
+        if !heals_all || !named.any(|id| cx.faults().iter().any(|fault| fault.id == *id)) {
+            commands.extend(candidate.command.split("; "));
+        }
+        causes.extend(candidate.causes.iter().cloned());
     }
-    // These would be repeated: an offset adds up, and a running daemon needs no start.
-    others.retain(|command| !command.starts_with("clock ") && !command.ends_with("start docker"));
-    others.insert(0, HEAL_ALL);
-    others.join("; ")
+    let mut seen = BTreeSet::new();
+    commands.retain(|command| seen.insert(*command));
+    (heals_all || commands.len() > 1).then(|| Candidate::new(commands.join("; "), Some(t!(next_end_faults)), causes))
 }
 
-/// The line that ends a finding's fault together with the other active ones, if there are any.
+/// The line that ends a finding's fault together with the other ones in force, if there are any.
 pub(super) fn with_other_faults<'a>(trials: &Trials<'a>, now: &Assessment, finding: &Finding) -> Option<Candidate<'a>> {
-    let start = format!("{}; ", finding.command.as_ref()?);
     let mut all = propose(trials, trials.cx, now, Some(finding), &Parts::new()).into_iter();
     all.find(|candidate| {
-        let ends_it = candidate.command.starts_with(&start) || candidate.command.starts_with(HEAL_ALL);
-        candidate.disruption == Disruption::Infrastructure && ends_it
+        candidate.repairs(finding) && candidate.causes.iter().any(|other| !finding.has_cause_of(other))
     })
-}
-
-/// The repairs of the cut links, of Swarm's blocked ports and of each link's MTU, whether or not a rule has noticed them.
-fn network_repairs(cx: &Context<'_>) -> Vec<String> {
-    let net = &cx.world.env.net;
-    let narrow = cx.poor_links().iter().filter(|poor| poor.limits_mtu());
-    let widened = narrow.take(MAX_REVERSALS).map(|poor| poor.repair(cx.world));
-    let blocked = net.blocked().filter(|(_, port)| [SWARM_PORT, GOSSIP_PORT, DATA_PORT].contains(port));
-    let firewalls = blocked.take(MAX_REVERSALS).map(|(host, port)| network::firewall(cx, &[cx.world.host(host)], port));
-    let opened = firewalls.filter_map(|finding| finding.command);
-    let is_cut = faults::in_force(cx.world).iter().any(|fault| fault.kind.is_cut());
-    is_cut.then(|| "heal".to_owned()).into_iter().chain(widened).chain(opened).collect()
 }

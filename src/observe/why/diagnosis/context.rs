@@ -6,7 +6,7 @@ use super::partition::Partition;
 use super::{Question, Sandbox};
 use crate::engine::Time;
 use crate::net::HostId;
-use crate::observe::faults::PoorLinks;
+use crate::observe::faults::{self, ActiveFault, PoorLinks};
 use crate::observe::release::{Progress, Release, Rollout};
 use crate::observe::why::History;
 use crate::shell::quote;
@@ -119,6 +119,7 @@ pub(super) struct Context<'a> {
     ends: OnceCell<BTreeMap<SlotName, Vec<Time>>>,
     partition: OnceCell<Option<Partition>>,
     poor_links: OnceCell<Vec<PoorLinks>>,
+    faults: OnceCell<Vec<ActiveFault>>,
     depth: Cell<u8>,
     /// The [work](Self::work) of its probes.
     pub(super) probing: Cell<u64>,
@@ -129,25 +130,11 @@ impl<'a> Context<'a> {
         let Question { focus, here, commands, ufw, lab, .. } = *question;
         let (leader, raft_members) = (world.swarm_leader(), world.raft_members());
         let state = leader.map(|(_, manager)| &*manager.state);
-        let backoffs = world.blocking_backoffs();
-        let follows = |member: &RaftMember<'_>| {
-            let (host, Some((leader, manager))) = (member.host.id, leader) else { return false };
-            let waits = host != leader && backoffs.iter().any(|backoff| backoff.involves(host));
-            let knows = host == leader || member.manager().is_some_and(|own| own.peers.get(manager.member).is_some());
-            // It restarts again and again, and seems to be up until its first write.
-            let lacks_space = member.host.broken.is_some() && member.host.is_log_full(&world.env.rules);
-            !lacks_space
-                && member.is_up()
-                && !world.host(leader).is_paused()
-                && world.raft_connected(host, leader)
-                && knows
-                && !waits
+        let followers = world.followers(&raft_members);
+        let quorum = match followers.len() {
+            0 => world.quorum_of(&raft_members),
+            reachable => Quorum { reachable, total: raft_members.len() },
         };
-        let mut followers: Vec<_> = raft_members.iter().copied().filter(follows).collect();
-        let mut quorum = Quorum { reachable: followers.len(), total: raft_members.len() };
-        if !quorum.is_available() {
-            (followers, quorum) = (Vec::new(), world.quorum_of(&raft_members));
-        }
         Self {
             world,
             swarm,
@@ -164,6 +151,7 @@ impl<'a> Context<'a> {
             lab,
             partition: OnceCell::new(),
             poor_links: OnceCell::new(),
+            faults: OnceCell::new(),
             contact: Cache::new(),
             network_findings: Cache::new(),
             running: Cache::new(),
@@ -376,6 +364,10 @@ impl<'a> Context<'a> {
 
     pub(super) fn poor_links(&self) -> &[PoorLinks] {
         self.poor_links.get_or_init(|| PoorLinks::all(self.world))
+    }
+
+    pub(super) fn faults(&self) -> &[ActiveFault] {
+        self.faults.get_or_init(|| faults::in_force(self.world))
     }
 
     /// Whether a host can change the swarm.

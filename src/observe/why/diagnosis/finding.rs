@@ -1,8 +1,10 @@
 //! What a rule reports.
 
 use super::assessment::Level;
-use crate::engine::Time;
+use super::context::Context;
+use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
+use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
 use crate::observe::why::explanation::Line;
 
 /// Maximum number of characters that are quoted from a line.
@@ -23,7 +25,7 @@ pub(super) enum Severity {
     Status,
 }
 
-/// A cause, its evidence and the next step.
+/// A cause, its evidence and its repair. Trials choose among findings, and never give one the command of another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Finding {
     pub(super) severity: Severity,
@@ -32,6 +34,8 @@ pub(super) struct Finding {
     /// A short sentence that connects the cause to the subject.
     pub(super) lead: Option<Text>,
     pub(super) cause: Text,
+    /// The faults in force that it names. Its command ends them.
+    pub(super) faults: Vec<FaultId>,
     /// The other hosts that have the same fault, each with its own cause.
     pub(super) other_hosts: Vec<(String, Text)>,
     pub(super) evidence: Vec<Line>,
@@ -42,8 +46,6 @@ pub(super) struct Finding {
     pub(super) reversed: Vec<Text>,
     /// What trials on a copy have shown.
     pub(super) observations: Vec<Text>,
-    /// The ids of the causes that its command left on a copy, if that was a single repair. The others were its effects.
-    pub(super) remaining: Option<Vec<&'static str>>,
     pub(super) alternative: Option<Alternative>,
     /// Its harm to the swarm, if its severity does not imply that.
     pub(super) level: Option<Level>,
@@ -74,7 +76,7 @@ impl Finding {
             change: None,
             observations: Vec::new(),
             reversed: Vec::new(),
-            remaining: None,
+            faults: Vec::new(),
             alternative: None,
             lead: None,
             cause,
@@ -105,6 +107,21 @@ impl Finding {
 
     pub(super) fn status(cause: Text) -> Self {
         Self::new(Severity::Status, cause)
+    }
+
+    /// A fault as `look` lists it, for when no rule has traced an effect to it.
+    pub(super) fn of_fault(cx: &Context<'_>, fault: &ActiveFault) -> Self {
+        let mut text = fault.description.clone();
+        if matches!(&fault.id, FaultId::Links(FaultKind::Link, links) if links.is_down(cx.world)) {
+            text = t!(answer_when_up, fault = text);
+        }
+        let finding = Self::warning(t!(answer_sentence, text)).naming([fault.id.clone()]);
+        finding.advise(t!(next_end_fault)).run(fault.repair.clone())
+    }
+
+    pub(super) fn naming(mut self, faults: impl IntoIterator<Item = FaultId>) -> Self {
+        self.faults.extend(faults);
+        self
     }
 
     /// Changes the severity. A setting that has become the cause of a problem gets back the command that undoes it.
@@ -145,24 +162,16 @@ impl Finding {
         message_id(&self.cause) == id
     }
 
-    /// Whether a cause of its kind was still there after its command had run on a copy.
-    pub(super) fn outlasts_command(&self) -> bool {
-        self.remaining.as_ref().is_some_and(|causes| causes.contains(&message_id(&self.cause)))
+    /// The time to wait, if that is its command.
+    pub(super) fn wait(&self) -> Option<Duration> {
+        Duration::parse(self.command.as_ref()?.strip_prefix("wait ")?).ok()
     }
 
-    /// Whether `heal` repairs it.
-    pub(super) fn is_cut(&self) -> bool {
-        self.is("cause_link_down") || self.is("cause_partition")
-    }
-
-    /// Whether two findings have one cause. All cut links count as one partition.
+    /// Whether two findings have one cause.
     pub(super) fn has_cause_of(&self, other: &Self) -> bool {
-        let is_boot_of_several = self.is("cause_managers_off")
-            && self.command.iter().flat_map(|line| line.split("; ")).any(|boot| Some(boot) == other.command.as_deref());
         self.cause == other.cause
             || self.other_hosts.iter().any(|(_, cause)| *cause == other.cause)
-            || (self.is_cut() && other.is_cut())
-            || is_boot_of_several
+            || self.faults.iter().any(|fault| other.faults.contains(fault))
     }
 
     /// Marks a deliberate setting. `inspect` replaces the command, which would undo it.

@@ -1,7 +1,7 @@
 //! Answers a question that has a [focus](super::focus), with only the findings that bear on it.
 
 use super::answer::Answer;
-use super::assessment::{self, Assessment, Level};
+use super::assessment::{self, Assessment, Level, Tone};
 use super::context::Context;
 use super::finding::{Finding, Severity, argument, message_id};
 use super::focus::{Aspect, Subject};
@@ -106,6 +106,10 @@ pub(super) fn answers(cx: &Context<'_>, events: Events<'_>) -> Vec<(String, Expl
         if answers.len() == MAX_ANSWERS {
             break;
         }
+    }
+    // Whatever was asked about, its changes go through the managers.
+    if answers.is_empty() && assessment.control_plane.tone > Tone::Good {
+        answers.push((String::new(), overview::brief(cx, assessment, &[])));
     }
     answers
 }
@@ -263,7 +267,19 @@ fn of_port(cx: &Context<'_>, assessment: &Assessment, host: &str, port: u16) -> 
     let statuses = assessment.statuses.iter().filter(|status| service.is_some_and(|own| *own.name() == status.name));
     let surveyed = assessment::probe_failures(cx, statuses).pop().map(|entry| entry.finding);
     let finding = surveyed.or_else(|| assessment::explain_probe(cx, &probe))?;
-    Some(with_shortage(cx, finding, service))
+    // A task that is on its way explains less than an error that keeps a service behind it down.
+    let is_passing = is_symptom(&finding)
+        || assessment
+            .entries
+            .iter()
+            .any(|entry| entry.level == Level::Changing && entry.finding.cause == finding.cause);
+    let mut down = assessment.ranked.iter().filter(|entry| is_passing && entry.is_service_down());
+    let callee = down.find(|entry| {
+        service
+            .zip(cx.service(&entry.subject))
+            .is_some_and(|(own, other)| names::is_visible(cx, own, other, other.name()))
+    });
+    Some(callee.map(|entry| entry.finding.clone()).into_iter().chain(with_shortage(cx, finding, service)).collect())
 }
 
 fn of_lookup(cx: &Context<'_>, task: &str, name: &str) -> Option<Finding> {

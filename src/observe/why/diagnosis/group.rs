@@ -13,9 +13,12 @@ pub(super) fn with_other_hosts(cx: &Context<'_>, assessment: &Assessment, entry:
     }
     let finding = &mut group.finding;
     for other in assessment.entries.iter().filter(|other| is_alike(entry, other)) {
-        if cx.world.host_named(&other.subject).is_none() {
-            continue;
+        let Some(host) = cx.world.host_named(&other.subject) else { continue };
+        if entry.topic == Topic::Quorum && !cx.votes(cx.world.host(host)) {
+            // It spoke only of managers.
+            finding.advice = None;
         }
+        finding.faults.extend(other.finding.faults.iter().cloned());
         finding.other_hosts.push((other.subject.clone(), other.finding.cause.clone()));
         if let (Some(line), Some(command)) = (&mut finding.command, &other.finding.command)
             && !cx.lab.is_some_and(|lab| lab.is_query(command))
@@ -37,17 +40,12 @@ fn is_alike(first: &Entry, other: &Entry) -> bool {
     if first.finding.is("cause_managers_off") {
         return other.finding.is("cause_powered_off");
     }
-    let key = if is_cut_off(&first.finding) && is_cut_off(&other.finding) { "from" } else { "node" };
     // A rule may have named several hosts by itself.
-    let names_one_host = argument(&first.finding.cause, key).is_some_and(|hosts| !hosts.to_string().contains(' '));
+    let names_one_host = argument(&first.finding.cause, "node").is_some_and(|hosts| !hosts.to_string().contains(' '));
     *id == message_id(cause)
         && names_one_host
-        && argument(cause, key).is_some_and(|host| host.to_string() == other.subject)
-        && arguments.iter().all(|(name, value)| *name == key || argument(cause, name) == Some(value))
-}
-
-fn is_cut_off(finding: &Finding) -> bool {
-    finding.is("cause_link_down") && finding.lead.as_ref().is_some_and(|lead| message_id(lead) == "cause_cut_off")
+        && argument(cause, "node").is_some_and(|host| host.to_string() == other.subject)
+        && arguments.iter().all(|(name, value)| *name == "node" || argument(cause, name) == Some(value))
 }
 
 /// The cause of a finding, for all its hosts.

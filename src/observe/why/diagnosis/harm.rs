@@ -6,7 +6,6 @@ use super::finding::Severity;
 use super::status::{self, ServiceStatus, Serving};
 use super::verdict::accepts_writes;
 use super::{command, ports, proxy, replicas, service};
-use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::storage::{DataMount, Scope};
 use crate::swarm::network::path::RequestSource;
@@ -48,16 +47,6 @@ impl Part {
 
     pub(super) fn affects_clients(&self) -> bool {
         matches!(self, Self::Clients(_) | Self::Requests(_))
-    }
-
-    pub(super) fn name(&self) -> Text {
-        match self {
-            Self::ControlPlane => t!(trial_control_plane),
-            Self::Clients(service) | Self::Tasks(service) => Text::from(&**service),
-            Self::FlappingLink => t!(trial_flapping_link),
-            Self::Requests(port) => t!(trial_requests, port),
-            Self::Data(service) => t!(trial_data, service),
-        }
     }
 }
 
@@ -153,7 +142,7 @@ impl Expected {
                 Serving::Running | Serving::All => 0,
             };
             harm.raise(if status.has_clients { clients } else { tasks.clone() }, degree);
-            harm.raise(tasks, usize::from(has_task_trouble(cx, &status.name)));
+            harm.raise(tasks, usize::from(has_task_trouble(cx, status)));
         }
         let mut prober = Prober::new(cx.world);
         for request in self.requests.iter().filter(|request| prober.send(request).result == ProbeResult::Failed) {
@@ -218,8 +207,8 @@ fn has_earlier_tasks(cx: &Context<'_>, name: &str) -> bool {
     cx.running(service).iter().any(|(_, container)| *container.spec() != service.spec.task.api.container_spec)
 }
 
-fn has_task_trouble(cx: &Context<'_>, name: &str) -> bool {
-    let Some(service) = cx.service(name) else { return false };
+fn has_task_trouble(cx: &Context<'_>, status: &ServiceStatus) -> bool {
+    let Some(service) = cx.service(&status.name) else { return status.is_short };
     cx.is_paused(service)
         || replicas::unsettled(cx, service).is_some()
         || service::task_findings(cx, service, &|_| true).iter().any(|finding| finding.severity == Severity::Error)

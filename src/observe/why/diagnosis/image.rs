@@ -5,6 +5,7 @@ use super::failure::Failure;
 use super::finding::{Finding, some_of};
 use super::{network, ports};
 use crate::i18n::t;
+use crate::observe::faults::{FaultId, FaultKind};
 use crate::shell::quote;
 use crate::swarm::daemon::image::{canonical, familiar, repository, tag, without_digest};
 use crate::swarm::daemon::official;
@@ -93,12 +94,14 @@ fn registry_unreachable(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
         return Some(Finding::error(cause).advise(t!(next_registry_service)).run(cx.manager("docker service ls")));
     }
     let finding = Finding::error(t!(cause_registry_unreachable, image, node = host.name, registry));
-    let command = match () {
-        () if is_hosted || env.registry.reaches(host.id) => None,
-        () if env.registry.is_down() => Some("registry up".to_owned()),
-        () => Some(format!("registry up for {}", host.name)),
-    };
-    Some(finding.advise(t!(next_restore_registry)).run(command))
+    let finding = finding.advise(t!(next_restore_registry));
+    Some(if is_hosted || env.registry.reaches(host.id) {
+        finding
+    } else if env.registry.is_down() {
+        finding.naming([FaultId::Registry]).run("registry up".to_owned())
+    } else {
+        finding.naming([FaultId::Host(FaultKind::Registry, host.id)]).run(format!("registry up for {}", host.name))
+    })
 }
 
 fn only_local(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {

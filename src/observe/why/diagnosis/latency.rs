@@ -1,13 +1,11 @@
 //! Why requests are slow. A check may be stricter than the verdict, for which these causes are harmless.
 
 use super::context::Context;
-use super::finding::{Finding, some_of};
+use super::finding::Finding;
 use super::{link, overload, request};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
-use crate::swarm::daemon::engine::Container;
 use crate::swarm::object::Service;
-use crate::swarm::world::Host;
 
 /// A server that answers within this time is not what makes a request slow.
 const USUAL_ANSWER: Duration = Duration::from_millis(10);
@@ -42,27 +40,9 @@ fn service_time(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     if profile.per_request.is_none() {
         return Some(finding.advise(t!(next_image_times)).run(cx.list_tasks(service)));
     }
-    for (host, container) in running {
-        if let Some(shortage) = shared_cpu(cx, host, container) {
-            return Some(finding.after(shortage).advise(t!(next_overload_neighbour)).run(stats(cx, host)));
-        }
+    if let Some(busy) = running.iter().find_map(|(host, container)| overload::busy_neighbours(cx, host, container)) {
+        return Some(finding.after(busy.cause).instead(busy.advice, busy.command));
     }
     let advice = if limit.is_some() { t!(next_overload_limit) } else { t!(next_cpu_use) };
-    Some(finding.advise(advice).run(stats(cx, host)))
-}
-
-fn stats(cx: &Context<'_>, host: &Host) -> Option<String> {
-    cx.docker_on(host, "docker stats --no-stream")
-}
-
-/// Names the containers that leave a task too little CPU, unless all of them are its own service's.
-fn shared_cpu(cx: &Context<'_>, host: &Host, container: &Container) -> Option<Text> {
-    let ids = cx.world.env.requests().servers.host(host.id)?.competitors(container.id);
-    let others = Vec::from_iter(ids.iter().filter_map(|id| host.engine.containers.get(id)));
-    let service = container.task()?.service_id;
-    if others.iter().all(|other| other.task().is_some_and(|task| task.service_id == service)) {
-        return None;
-    }
-    let others = some_of(others.into_iter().map(overload::name));
-    Some(t!(cause_cpu_shared, name = overload::name(container), node = host.name, others))
+    Some(finding.advise(advice).run(cx.docker_on(host, "docker stats --no-stream")))
 }

@@ -5,7 +5,7 @@ use super::finding::{Finding, Severity};
 use super::{network, node};
 use crate::i18n::{Text, t};
 use crate::net::{HostId, Quality};
-use crate::observe::faults::{LinkSet, PoorLinks};
+use crate::observe::faults::{FaultId, FaultKind, LinkSet, PoorLinks};
 use crate::observe::look::percent;
 use crate::swarm::network::DATA_PORT;
 use crate::swarm::world::Host;
@@ -25,7 +25,8 @@ pub(super) fn faults<'a>(cx: &Context<'a>, only: Option<&Host>) -> Vec<(&'a Host
         .map(|(from, to)| (cx.world.host(from), cx.world.host(to)))
         .filter(|(from, to)| node::out_of_contact(cx, from).is_none() && node::out_of_contact(cx, to).is_none())
         .filter_map(|(from, to)| Some((from, network::obstacle(cx, from, to, DATA_PORT)?.rated(Severity::Warning))));
-    let poor = cx.poor_links().iter().filter(|poor| poor.quality(cx.world) > Quality::Sound);
+    let poor =
+        cx.poor_links().iter().filter(|poor| poor.quality(cx.world) > Quality::Sound && !poor.links.is_down(cx.world));
     let poor =
         poor.filter_map(|poor| Some((subject(cx, &poor.links, only)?, finding(cx, poor).rated(Severity::Warning))));
     flapping.take(MAX_FINDINGS).chain(cut.take(MAX_FINDINGS)).chain(poor.take(MAX_FINDINGS)).collect()
@@ -62,14 +63,27 @@ pub(super) fn flapping(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Findi
 fn flaps(cx: &Context<'_>, links: &LinkSet) -> Finding {
     let each = sentences(cx, links, |from, to| t!(one_link_flaps, from = from.name, to = to.name));
     Finding::error(t!(cause_link_flaps, each, links = links.text(cx.world)))
+        .naming([FaultId::Links(FaultKind::Flap, links.clone())])
         .advise(t!(next_heal))
         .run(links.command(cx.world, "flap=off"))
 }
 
-/// The link between two hosts has this quality, or a worse one.
+/// The cut that drops packets from one host to another, with all its links.
+pub(super) fn cut(cx: &Context<'_>, from: &Host, to: &Host) -> Finding {
+    let fault = cx.faults().iter().find(|fault| fault.kind.is_cut() && fault.id.has_link(from.id, to.id));
+    let mut cause = t!(cause_link_down, from = from.name, to = to.name);
+    if let Some(fault) = fault.filter(|fault| fault.hosts.len() > 2) {
+        cause = t!(reworded, shown = t!(answer_sentence, text = fault.description), earlier = cause);
+    }
+    let partition = cx.partition().and_then(|partition| partition.between(from.id, to.id));
+    let finding = partition.unwrap_or_else(|| Finding::error(cause).advise(t!(next_heal)));
+    finding.naming(fault.map(|fault| fault.id.clone())).run("heal".to_owned())
+}
+
+/// The link between two hosts is up, and has this quality or a worse one.
 pub(super) fn as_bad_as(cx: &Context<'_>, a: HostId, b: HostId, limit: Quality) -> Option<Finding> {
     let net = &cx.world.env.net;
-    if net.quality(a, b) < limit {
+    if net.quality(a, b) < limit || net.is_cut(a, b) || net.is_cut(b, a) {
         return None;
     }
     let own = cx.poor_links().iter().filter(|poor| poor.links.contains(a, b));
@@ -124,7 +138,7 @@ pub(super) fn finding(cx: &Context<'_>, poor: &PoorLinks) -> Finding {
         }
         _ => Finding::warning(t!(cause_poor_worker_link, each, fault)),
     };
-    finding.advise(t!(next_heal)).run(poor.repair(cx.world))
+    finding.naming([poor.id()]).advise(t!(next_heal)).run(poor.repair(cx.world))
 }
 
 /// All the settings of one link.

@@ -6,6 +6,7 @@ use super::failure::Failure;
 use super::finding::{Finding, Severity, some_of};
 use super::{link, names, node};
 use crate::i18n::t;
+use crate::observe::faults::{FaultId, PoorLinks};
 use crate::observe::why::addresses::{AddressProblem, address_problem, holders, is_full, subnet_size};
 use crate::observe::words::docker_name_of;
 use crate::swarm::network::{DATA_PORT, ESP_PROTOCOL, GOSSIP_PORT};
@@ -66,11 +67,7 @@ pub(super) fn obstacle(cx: &Context<'_>, from: &Host, to: &Host, port: u16) -> O
         return Some(finding);
     }
     if net.is_cut(from.id, to.id) {
-        if let Some(finding) = link::flapping(cx, from, to).or_else(|| cx.partition()?.between(from.id, to.id)) {
-            return Some(finding);
-        }
-        let finding = Finding::error(t!(cause_link_down, from = from.name, to = to.name));
-        return Some(finding.advise(t!(next_heal)).run(format!("heal {} {}", from.name, to.name)));
+        return link::flapping(cx, from, to).or_else(|| Some(link::cut(cx, from, to)));
     }
     if let Some(finding) = link::dead(cx, from, to) {
         return Some(finding);
@@ -99,7 +96,7 @@ pub(super) fn firewall(cx: &Context<'_>, known: &[&Host], port: u16) -> Finding 
         let rule = cx.ufw.iter().find(|(id, closed, _)| (*id, *closed) == (host.id, port));
         rule.and_then(|(.., rule)| cx.on(host, &format!("sudo ufw {rule}"))).unwrap_or_else(|| unblock(host))
     };
-    let commands: Vec<String> = hosts.map(open).collect();
+    let commands: Vec<String> = hosts.clone().map(open).collect();
     let cause = match port {
         SWARM_PORT => t!(cause_blocked_management, node),
         GOSSIP_PORT => t!(cause_blocked_gossip, node),
@@ -107,7 +104,8 @@ pub(super) fn firewall(cx: &Context<'_>, known: &[&Host], port: u16) -> Finding 
         ESP_PROTOCOL => t!(cause_blocked_esp, node),
         _ => t!(cause_blocked_port, node, port),
     };
-    Finding::error(cause).advise(t!(next_open_port)).run(commands.join("; "))
+    let finding = Finding::error(cause).naming(hosts.map(|host| FaultId::Port(host.id, port)));
+    finding.advise(t!(next_open_port)).run(commands.join("; "))
 }
 
 /// What blocks traffic between two hosts, in either direction.
@@ -163,7 +161,9 @@ pub(super) fn mtu_too_large(cx: &Context<'_>, network: &Network) -> Option<Findi
         pairs.map(|(one, other)| (net.link(one.id, other.id).mtu(), one, other)).min_by_key(|link| link.0)?;
     let cause = t!(cause_mtu, network = network.name(), needed, mtu, from = one.name, to = other.name);
     let command = cx.manager(&format!("docker network inspect {}", network.name()));
-    (mtu < needed).then(|| Finding::warning(cause).advise(t!(next_set_mtu, mtu)).run(command))
+    let narrow = cx.poor_links().iter().filter(|poor| poor.limits_mtu() && poor.links.contains(one.id, other.id));
+    (mtu < needed)
+        .then(|| Finding::warning(cause).naming(narrow.map(PoorLinks::id)).advise(t!(next_set_mtu, mtu)).run(command))
 }
 
 pub(super) fn covers_hosts(cx: &Context<'_>, network: &Network) -> Option<Finding> {

@@ -5,7 +5,8 @@ use super::context::Context;
 use super::finding::{Finding, Severity};
 use super::{link, membership, network, placement, quorum};
 use crate::engine::Duration;
-use crate::i18n::t;
+use crate::i18n::{Text, t};
+use crate::observe::faults::{FaultId, FaultKind};
 use crate::swarm::network::{DATA_PORT, ESP_PROTOCOL, GOSSIP_PORT};
 use crate::swarm::object::{Availability, Node, NodeState, Role};
 use crate::swarm::world::cluster::NotStarted;
@@ -13,16 +14,17 @@ use crate::swarm::world::{DaemonState, Host, SWARM_PORT};
 
 type Rule = fn(&Context<'_>, &Host) -> Option<Finding>;
 
-/// What keeps a node from taking part in the swarm. The first that applies hides the others.
+/// What keeps a node from taking part in the swarm. The first that applies is the cause: a certificate is only checked
+/// once packets arrive.
 const CONTACT_RULES: &[Rule] = &[
     stopped,
     offline,
     locked,
     quorum::failed_recovery,
+    cut_off,
     wrong_clock,
     expired_certificate,
     not_started,
-    cut_off,
     behind_bad_link,
     reconnecting,
 ];
@@ -89,26 +91,34 @@ pub(super) fn reference(cx: &Context<'_>, node: &Node) -> String {
     }
 }
 
+/// An error that names a fault of a host.
+fn fault(kind: FaultKind, host: &Host, cause: Text) -> Finding {
+    Finding::error(cause).naming([FaultId::Host(kind, host.id)])
+}
+
 pub(super) fn powered_off(_: &Context<'_>, host: &Host) -> Option<Finding> {
-    let finding = Finding::error(t!(cause_powered_off, node = host.name));
-    (host.daemon == DaemonState::Off).then(|| finding.run(format!("boot {}", host.name)))
+    let node = (host.daemon == DaemonState::Off).then_some(&host.name)?;
+    Some(fault(FaultKind::Power, host, t!(cause_powered_off, node)).run(format!("boot {node}")))
 }
 
 pub(super) fn stopped(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let node = &host.name;
-    powered_off(cx, host).or_else(|| match host.daemon {
-        DaemonState::Killed | DaemonState::Stopped => {
-            Some(Finding::error(t!(cause_daemon_stopped, node)).run(cx.on(host, "sudo systemctl start docker")))
+    Some(match host.daemon {
+        DaemonState::Off => powered_off(cx, host)?,
+        DaemonState::Killed | DaemonState::Stopped => fault(FaultKind::Daemon, host, t!(cause_daemon_stopped, node))
+            .run(cx.on(host, "sudo systemctl start docker")),
+        DaemonState::Starting => Finding::error(t!(cause_daemon_starting, node)).run("wait 10s".to_owned()),
+        _ if host.is_paused() => {
+            fault(FaultKind::Pause, host, t!(cause_daemon_frozen, node)).run(format!("resume {node}"))
         }
-        DaemonState::Starting => Some(Finding::error(t!(cause_daemon_starting, node)).run("wait 10s".to_owned())),
-        _ => host.is_paused().then(|| Finding::error(t!(cause_daemon_frozen, node)).run(format!("resume {node}"))),
+        DaemonState::Running => return None,
     })
 }
 
 pub(super) fn offline(cx: &Context<'_>, host: &Host) -> Option<Finding> {
-    let interface = cx.world.env.net.interface(host.id);
+    let interface = Some(cx.world.env.net.interface(host.id)).filter(|interface| interface.is_offline())?;
     let command = if interface.unplugged { "ip link set eth0 up" } else { "ip addr" };
-    interface.is_offline().then(|| Finding::error(t!(cause_offline, node = host.name)).run(cx.on(host, command)))
+    Some(fault(FaultKind::Interface, host, t!(cause_offline, node = host.name)).run(cx.on(host, command)))
 }
 
 pub(super) fn wrong_address(cx: &Context<'_>, host: &Host) -> Option<Finding> {
@@ -159,7 +169,7 @@ pub(super) fn skewed_clock(cx: &Context<'_>, host: &Host) -> Finding {
         true => (t!(cause_clock_ahead, node, offset), '-'),
         false => (t!(cause_clock_behind, node, offset), '+'),
     };
-    Finding::error(cause).advise(t!(next_set_clock)).run(format!("clock {node} {sign}{offset}"))
+    fault(FaultKind::Clock, host, cause).advise(t!(next_set_clock)).run(format!("clock {node} {sign}{offset}"))
 }
 
 fn expired_certificate(cx: &Context<'_>, host: &Host) -> Option<Finding> {
@@ -265,7 +275,8 @@ pub(super) fn disk_full(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     } else {
         t!(cause_disk_full, node = host.name)
     };
-    host.disk.full.then(|| Finding::error(cause).advise(t!(next_free_disk)).run(format!("disk {} ok", host.name)))
+    let finding = host.disk.full.then(|| fault(FaultKind::Disk, host, cause))?;
+    Some(finding.advise(t!(next_free_disk)).run(format!("disk {} ok", host.name)))
 }
 
 fn slow_disk(_: &Context<'_>, host: &Host) -> Option<Finding> {
@@ -282,7 +293,7 @@ pub(super) fn slow_creation(host: &Host) -> Option<Finding> {
         return None;
     }
     let cause = t!(cause_slow_creation, node = host.name, latency = host.disk.latency);
-    Some(Finding::warning(cause).run(format!("disk {} ok", host.name)))
+    Some(Finding::warning(cause).naming([FaultId::SlowDisk(host.id)]).run(format!("disk {} ok", host.name)))
 }
 
 fn blocked_port(cx: &Context<'_>, host: &Host) -> Option<Finding> {

@@ -20,7 +20,8 @@ use std::collections::BTreeSet;
 const MAX_EDITS: usize = 3;
 
 fn setting(cx: &Context<'_>, service: &Service, cause: Text) -> Finding {
-    Finding::note(cause).setting(cx.inspect(service)).advise(t!(next_obeyed_spec))
+    let finding = Finding::note(cause).setting(cx.inspect(service));
+    if cx.faults().is_empty() { finding.advise(t!(next_obeyed_spec)) } else { finding }
 }
 
 /// For a field of the task template that `docker service inspect --pretty` leaves out.
@@ -162,7 +163,7 @@ pub(super) fn failure_action(cx: &Context<'_>, service: &Service) -> Option<Find
     Some(setting(cx, service, cause))
 }
 
-/// A rollout is still under way, and no task is in its way.
+/// A rollout is still under way, and no task has failed. A fault that delays one comes first.
 pub(super) fn pace(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let (UpdateConfig { parallelism, delay, monitor, .. }, kind) = rollout(cx, service)?;
     if cx.tasks(service).any(|task| !is_outdated(task, service) && task.status.err.is_some()) {
@@ -172,7 +173,8 @@ pub(super) fn pace(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let running = alive(cx, service).into_iter().filter(|task| task.status.state == TaskState::Running);
     let count = running.filter(|task| !is_outdated(task, service)).count();
     let cause = t!(cause_rollout_pace, service = service.name(), kind, count, desired, parallelism, delay, monitor);
-    Some(setting(cx, service, cause))
+    let delayed = super::service::task_findings(cx, service, &|_| true).into_iter().find(|it| !it.faults.is_empty());
+    Some(delayed.map_or_else(|| setting(cx, service, cause.clone()), |fault| fault.fact(cause.clone())))
 }
 
 /// An update has completed, because Swarm saw no task fail.

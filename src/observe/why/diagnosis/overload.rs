@@ -1,11 +1,11 @@
 //! Rules for a server that gets requests faster than it can serve them.
 
 use super::context::Context;
-use super::finding::Finding;
+use super::finding::{Finding, some_of};
 use crate::i18n::t;
 use crate::observe::reach::readable;
 use crate::observe::serving::overload::excessive_wait;
-use crate::swarm::cpu::{CORE, HostCpu, Server};
+use crate::swarm::cpu::CORE;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::object::{Mode, Service};
 use crate::swarm::world::Host;
@@ -20,7 +20,7 @@ fn cores(nanocores: i64) -> String {
 }
 
 /// The name of its task, if it has one.
-pub(super) fn name(container: &Container) -> String {
+fn name(container: &Container) -> String {
     container.task().map_or_else(|| container.name.to_string(), |task| task.name())
 }
 
@@ -62,7 +62,7 @@ fn exhausted_resource(cx: &Context<'_>, container: &Container) -> Option<Finding
         Finding::error(t!(cause_overload_workers, name, count = in_progress))
             .advise(t!(next_overload_workers))
             .run(scale)
-    } else if let Some(finding) = noisy_neighbour(cx, (host, cpu), container) {
+    } else if let Some(finding) = busy_neighbours(cx, host, container) {
         finding
     } else {
         let cause = t!(cause_overload_host, name, node = host.name, capacity = cores(capacity));
@@ -71,22 +71,25 @@ fn exhausted_resource(cx: &Context<'_>, container: &Container) -> Option<Finding
     Some(finding.fact(t!(evidence_overload, name, used = cores(used), in_progress, backlog, waited = readable(waited))))
 }
 
-/// A container of another service that takes at least a third of the host.
-fn noisy_neighbour(cx: &Context<'_>, (host, cpu): (&Host, &HostCpu), victim: &Container) -> Option<Finding> {
-    let service_id = |container: &Container| container.task().map(|task| task.service_id);
-    let is_other =
-        |other: &&Container| other.id != victim.id && service_id(other).is_none_or(|id| Some(id) != service_id(victim));
-    let use_of = |server: &Server| {
-        Some((host.engine.containers.get(&server.container).filter(is_other)?, server.meter.cores(cx.world.now())))
-    };
-    let capacity = host.description.nano_cpus;
-    let (other, used) = cpu.servers().iter().filter_map(use_of).max_by_key(|(_, used)| *used)?;
-    let limit = cores(used / 4);
-    let command = match cx.owner(other) {
+/// The containers of other services slow one down, and take at least a third of its host.
+pub(super) fn busy_neighbours(cx: &Context<'_>, host: &Host, victim: &Container) -> Option<Finding> {
+    let cpu = cx.world.env.requests().servers.host(host.id)?;
+    let service = victim.task().map(|task| task.service_id);
+    let mut others = Vec::new();
+    for id in cpu.competitors(victim.id) {
+        let other = host.engine.containers.get(&id)?;
+        if other.task().is_none_or(|task| Some(task.service_id) != service) {
+            others.push((other, cpu.server(id)?.meter.cores(cx.world.now())));
+        }
+    }
+    let (busiest, most) = *others.first()?;
+    let limit = cores(most / 4);
+    let command = match cx.owner(busiest) {
         Some(service) => cx.update(service, &format!("--limit-cpu {limit}")),
-        None => cx.docker_on(host, &format!("docker update --cpus {limit} {}", other.name)),
+        None => cx.docker_on(host, &format!("docker update --cpus {limit} {}", busiest.name)),
     };
-    let (name, other, node) = (name(victim), name(other), &host.name);
+    let (used, capacity) = (others.iter().map(|(_, used)| used).sum(), host.description.nano_cpus);
+    let (name, other, node) = (name(victim), some_of(others.iter().map(|(other, _)| name(other))), &host.name);
     let cause = t!(cause_overload_neighbour, name, other, node, used = cores(used), capacity = cores(capacity));
     (used >= capacity / 3).then(|| Finding::error(cause).advise(t!(next_overload_neighbour)).run(command))
 }

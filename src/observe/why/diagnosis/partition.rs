@@ -61,7 +61,7 @@ impl Partition {
         if self.topology.side_of(a)? == self.topology.side_of(b)? {
             return None;
         }
-        Some(Finding::error(self.cause.clone()).advise(t!(next_heal_partition)).run("heal".to_owned()))
+        Some(Finding::error(self.cause.clone()).advise(t!(next_heal_partition)))
     }
 
     /// The name of the side with the quorum, if another side has a manager too.

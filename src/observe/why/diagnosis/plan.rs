@@ -3,6 +3,7 @@
 use super::candidate::{Candidate, Disruption};
 use super::change;
 use super::context::Context;
+use super::finding::Finding;
 use super::trial::Trial;
 use crate::engine::Duration;
 use crate::i18n::t;
@@ -25,6 +26,11 @@ impl<'a> Plan<'a> {
         let mut edits: Vec<&Edit> = steps.iter().filter_map(|(_, step)| step.reverses).collect();
         edits.sort_by_key(|edit| edit.at);
         Self { steps, edits, trial }
+    }
+
+    /// Whether one of its commands is a finding's own.
+    pub(super) fn repairs(&self, finding: &Finding) -> bool {
+        self.steps.iter().any(|(_, step)| step.repairs(finding))
     }
 }
 
@@ -50,7 +56,7 @@ pub(super) fn merged<'a>(cx: &Context<'_>, steps: &[Step<'a>], index: usize) -> 
             && earlier.service.id == later.service.id
         {
             let command = cx.update(later.service, &format!("{} {}", earlier.flags?, later.flags?))?;
-            *step = Candidate::new(command, Some(t!(next_one_update)));
+            *step = Candidate::new(command, Some(t!(next_one_update)), [&step.causes[..], &removed.causes].concat());
             return Some(steps);
         }
     }

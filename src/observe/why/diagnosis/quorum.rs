@@ -2,13 +2,14 @@
 
 use super::assessment::Level;
 use super::context::Context;
-use super::finding::{Alternative, Finding, Severity, message_id, some_of};
+use super::finding::{Alternative, Finding, Severity, some_of};
 use super::{link, membership, network, node};
-use crate::i18n::t;
+use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
+use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
 use crate::observe::why::explanation::Line;
 use crate::observe::why::managers::is_demoted;
-use crate::swarm::world::quorum::{RaftMember, TcpBackoff};
+use crate::swarm::world::quorum::{Quorum, RaftMember, TcpBackoff};
 use crate::swarm::world::{DaemonState, Host, SWARM_PORT};
 
 pub(super) fn findings(cx: &Context<'_>) -> Vec<Finding> {
@@ -60,7 +61,7 @@ fn absence(cx: &Context<'_>, member: RaftMember<'_>, members: &[RaftMember<'_>])
         })
     };
     // `reconnecting` reports the members that only wait for TCP.
-    let own = node::out_of_contact(cx, host).filter(|finding| message_id(&finding.cause) != "cause_tcp_backoff");
+    let own = node::out_of_contact(cx, host).filter(|finding| !finding.is("cause_tcp_backoff"));
     let own = own.or_else(|| node::log_full(cx, host).filter(|_| !member.is_up()));
     own.map(|finding| Finding { lead: None, ..finding }).or_else(|| link().filter(|_| cx.quorum.is_lost()))
 }
@@ -77,10 +78,10 @@ fn absences(cx: &Context<'_>) -> Vec<Finding> {
 /// One finding for several managers that are off.
 fn powered_off_together(cx: &Context<'_>) -> Option<Finding> {
     let off = cx.raft_members.iter().filter(|member| !member.stale && member.host.daemon == DaemonState::Off);
-    let names: Vec<_> = off.map(|member| &member.host.name).collect();
+    let names: Vec<_> = off.clone().map(|member| &member.host.name).collect();
     let boots: Vec<String> = names.iter().map(|name| format!("boot {name}")).collect();
     let finding = Finding::error(t!(cause_managers_off, nodes = some_of(&names))).run(boots.join("; "));
-    (names.len() > 1).then_some(finding)
+    (names.len() > 1).then(|| finding.naming(off.map(|member| FaultId::Host(FaultKind::Power, member.host.id))))
 }
 
 pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
@@ -108,9 +109,12 @@ pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
         }
         None => (t!(next_restore_managers), None),
     };
-    if let Some(Finding { advice, command, .. }) = repair {
-        finding.advice = advice;
-        finding.command = command;
+    let mut repaired = None;
+    if let Some(Finding { cause, faults, advice, command, .. }) = repair {
+        if cause != finding.cause {
+            repaired = Some(cause);
+            finding = finding.naming(faults).instead(advice, command);
+        }
         // Above the command, the warning about a forced cluster would seem to be about that command.
         if let Some(host) = survivor
             && finding.advice.is_none()
@@ -123,7 +127,10 @@ pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
     } else if survivor.is_some() {
         finding = finding.advise(restore.clone()).run(last_resort);
     }
-    let advice = finding.advice.clone().unwrap_or(restore);
+    let mut advice = finding.advice.clone().unwrap_or(restore);
+    if let Some(cause) = repaired {
+        advice = Text::join([cause, advice], " ");
+    }
     let unlocking = cx.hosts().find(|host| host.is_unlocking());
     let finding = finding.fact(unlocking.map(|host| t!(evidence_unlock_waits, node = host.name)));
     let mut containers = cx.members().flat_map(|host| host.engine.containers.values());
@@ -193,25 +200,41 @@ fn degraded(cx: &Context<'_>) -> Option<Finding> {
     let (reachable, total, needed, count) = (quorum.reachable, quorum.total, quorum.needed(), missing.len());
     let (nodes, spare) = (some_of(missing), reachable.checked_sub(needed)?);
     let lead = t!(cause_quorum_degraded, nodes, count, reachable, total, needed, spare);
-    let reason = absences(cx).into_iter().next().or_else(|| reconnecting(cx, None));
+    let reason =
+        absences(cx).into_iter().next().or_else(|| reconnecting(cx, None)).or_else(|| link::delaying_election(cx));
+    // Without a reason, the leader has only yet to hear from them.
     let finding = reason
-        .map_or_else(|| Finding::warning(lead.clone()).run("look raft".to_owned()), |first| first.after(lead.clone()));
+        .map_or_else(|| Finding::warning(lead.clone()).run("wait 10s".to_owned()), |first| first.after(lead.clone()));
     (count > 0).then(|| finding.rated(Severity::Warning))
 }
 
-/// The size of the quorum, and how many failures it survives.
+fn manager_fault<'c>(cx: &'c Context<'_>) -> Option<&'c ActiveFault> {
+    cx.faults().iter().find(|fault| cx.raft_members.iter().any(|member| fault.hosts.contains(&member.host.id)))
+}
+
+/// How many more managers may fail, as a message's argument. It is `none` if the survivors might not elect a leader.
+pub(super) fn margin(cx: &Context<'_>) -> Text {
+    let spare = cx.quorum.reachable.saturating_sub(cx.quorum.needed());
+    let hosts = cx.raft_members.iter().map(|member| member.host.id);
+    let are_connected = hosts.clone().all(|a| hosts.clone().all(|b| cx.world.raft_connected(a, b)));
+    if spare == 0 || (are_connected && cx.world.tcp_backoffs().is_empty() && manager_fault(cx).is_none()) {
+        return spare.to_text();
+    }
+    "none".into()
+}
+
+/// The size of the quorum, and how many failures it survives or which fault puts that in doubt.
 pub(super) fn status(cx: &Context<'_>) -> Option<Finding> {
-    let quorum = cx.quorum;
-    if quorum.total == 0 {
+    let Quorum { reachable, total } = cx.quorum;
+    if total == 0 {
         return Some(Finding::note(t!(cause_no_swarm)));
     }
-    let spare = quorum.reachable.checked_sub(quorum.needed()).filter(|_| cx.world.blocking_backoffs().is_empty())?;
-    // The managers that survive a failure may need this link.
-    if let Some(link) = link::delaying_election(cx) {
-        return Some(link.rated(Severity::Warning));
+    cx.leader?;
+    let cause = t!(cause_quorum_holds, reachable, total, needed = cx.quorum.needed(), spare = margin(cx));
+    let fault = link::delaying_election(cx).or_else(|| manager_fault(cx).map(|fault| Finding::of_fault(cx, fault)));
+    if let Some(fault) = fault.filter(|_| reachable == total) {
+        return Some(fault.after(cause).rated(Severity::Warning));
     }
-    let cause =
-        t!(cause_quorum_holds, reachable = quorum.reachable, total = quorum.total, needed = quorum.needed(), spare);
-    let finding = Finding::status(cause).fact(quorum.total.is_multiple_of(2).then(|| t!(evidence_even_managers)));
+    let finding = Finding::status(cause).fact(total.is_multiple_of(2).then(|| t!(evidence_even_managers)));
     Some(finding.run("look raft".to_owned()))
 }

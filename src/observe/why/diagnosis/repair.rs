@@ -1,29 +1,55 @@
-//! Decides the next step of an answer by trials, and says what they showed. The cause and its evidence need none of this.
+//! Decides the next step of an answer by trials. The cause and its evidence need none of this.
 
-use super::assessment::{Assessment, Level, Tone};
+use super::assessment::{Assessment, Entry, Level, Tone};
 use super::candidate::{self, Candidate, Disruption};
 use super::change::{self, DataAccess};
 use super::context::Context;
-use super::finding::{Alternative, Finding, argument, message_id, shortened, some_texts};
+use super::finding::{Alternative, Finding, argument, shortened};
 use super::harm::{Part, Parts};
 use super::plan::{self, Plan};
+use super::reading::{self, names};
 use super::search::Search;
 use super::status::Serving;
-use super::trial::{Abort, Sandbox, Trial, Trials};
+use super::trial::{Abort, Trial, Trials};
 use super::update;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::swarm::world::FaultRole;
 use crate::swarm::world::edits::{Edit, Edited};
 
-/// Replaces the next step of a finding with one that has been tried. `is_asked` selects the parts to repair.
+/// The finding that an answer leads with, and what else the trials have shown.
+pub(super) struct Advised {
+    pub(super) finding: Finding,
+    /// The causes of the other commands in its line, and the finding whose place it has taken.
+    pub(super) others: Vec<Finding>,
+    /// The state of the copy after its repair, if that was a single one.
+    later: Option<Assessment>,
+}
+
+impl Advised {
+    fn new(finding: Finding, later: Option<Assessment>) -> Self {
+        Self { finding, others: Vec::new(), later }
+    }
+
+    fn observed(self, observation: impl Into<Option<Text>>) -> Self {
+        Self { finding: self.finding.observed(observation), ..self }
+    }
+
+    /// Whether an entry went away with the cause. A fault is a cause of its own.
+    pub(super) fn has_effect(&self, entry: &Entry) -> bool {
+        entry.finding.faults.is_empty()
+            && self.later.as_ref().is_some_and(|later| !later.has(&entry.subject, &entry.finding))
+    }
+}
+
+/// Tries the repair of a finding about a subject, and others if that is not enough. `is_asked` selects the parts to repair.
 pub(super) fn advise(
     cx: &Context<'_>,
-    lab: &dyn Sandbox,
     assessment: &Assessment,
-    finding: Finding,
+    (subject, finding): (&str, Finding),
     is_asked: &dyn Fn(&Part) -> bool,
-) -> Finding {
+) -> Advised {
+    let Some(lab) = cx.lab else { return Advised::new(finding, None) };
     // Data that is already left behind only limits the repairs: none may leave more.
     let is_asked = |part: &Part| is_asked(part) && !matches!(part, Part::Data(_));
     let trials = Trials::new(cx, lab, assessment);
@@ -52,7 +78,7 @@ pub(super) fn advise(
     }
     if failing.is_empty() {
         let loss = (!lost.is_empty()).then(|| t!(trial_data_left, parts = names(&lost)));
-        return recovers_alone(&mut search, assessment, &alone, &later, finding).observed(loss);
+        return recovers_alone(&mut search, assessment, &alone, later, finding).observed(loss);
     }
     if later.is_only_changing(&failing) {
         return checked(&mut search, assessment, finding).observed(t!(trial_still_changing, time = alone.length()));
@@ -66,13 +92,17 @@ pub(super) fn advise(
     // Only a change that is under way looks as if waiting could help.
     let unrepaired = (assessment.level == Level::Changing)
         .then(|| t!(trial_alone_fails, time = alone.length(), parts = names(&failing)));
-    if let Ok(Some(plan)) = &result {
-        let alternative = alternative(&mut search, plan, &finding);
-        let finding = Finding { alternative, ..finding };
-        return advised(&search, &harmed, plan, finding).observed(unrepaired);
+    let shortage = result.is_err().then(|| t!(trial_out_of_budget));
+    if let Ok(Some(mut plan)) = result {
+        if !include_fault(&mut search, &mut plan, &finding) {
+            return checked(&mut search, assessment, finding);
+        }
+        let mut chosen = cause_of(&trials, assessment, &plan, (subject, finding));
+        chosen.finding.alternative = alternative(&mut search, &plan, &chosen.finding);
+        return with_plan(&search, &harmed, &plan, chosen).observed(unrepaired);
     }
-    let finding = match search.partial_repair(&failing) {
-        Some(plan) => advised(&search, &harmed, plan, finding),
+    let advised = match search.partial_repair(&failing, &finding) {
+        Some(plan) => with_plan(&search, &harmed, plan, cause_of(&trials, assessment, plan, (subject, finding))),
         // A request that the swarm was never meant to serve needs no repair.
         None if assessment.level == Level::Healthy => return checked(&mut search, assessment, finding),
         None => {
@@ -80,19 +110,40 @@ pub(super) fn advise(
             checked(&mut search, assessment, finding).observed(unrepaired).observed(others)
         }
     };
-    finding.observed(result.is_err().then(|| t!(trial_out_of_budget)))
+    advised.observed(shortage)
 }
 
-fn names(parts: &Parts) -> Text {
-    // The services say more than the port through which they were asked.
-    let has_clients = parts.iter().any(|part| matches!(part, Part::Clients(_)));
-    let mut names = Vec::new();
-    for name in parts.iter().filter(|part| !has_clients || !matches!(part, Part::Requests(_))).map(Part::name) {
-        if !names.contains(&name) {
-            names.push(name);
+/// Starts a plan with the repair of a finding's fault, unless it has that. False if the plan then fails.
+fn include_fault<'a>(search: &mut Search<'a>, plan: &mut Plan<'a>, finding: &Finding) -> bool {
+    let Some(own) = own_candidate(search, finding).filter(|_| !finding.faults.is_empty() && !plan.repairs(finding))
+    else {
+        return true;
+    };
+    let steps = [&[(Duration::ZERO, own)], &plan.steps[..]].concat();
+    search.adopt(plan, steps)
+}
+
+/// The finding that a plan belongs to. That is `first` if one of the commands is its own, or if it went away with the
+/// reversal of an edit.
+fn cause_of(trials: &Trials<'_>, now: &Assessment, plan: &Plan<'_>, (subject, first): (&str, Finding)) -> Advised {
+    let later = assess(trials, &plan.trial);
+    let is_gone = |subject: &str, finding: &Finding| later.as_ref().is_none_or(|later| !later.has(subject, finding));
+    let mut others = Vec::from_iter(plan.steps.iter().flat_map(|(_, step)| step.causes.iter().cloned()));
+    others.retain(|other| !first.has_cause_of(other));
+    let reverses = !plan.edits.is_empty() || plan.steps.iter().any(|(_, step)| step.causes.is_empty());
+    let mut finding = first;
+    if !(plan.repairs(&finding) || (reverses && is_gone(subject, &finding))) {
+        let mut entries = now.ranked.iter().chain(&now.probed).filter(|entry| entry.level > Level::Healthy);
+        let ended = entries.find(|entry| reverses && is_gone(&entry.subject, &entry.finding));
+        if let Some(cause) = plan.steps[0].1.causes.first().or(ended.map(|entry| &entry.finding)) {
+            others.retain(|other| !cause.has_cause_of(other));
+            others.push(std::mem::replace(&mut finding, cause.clone()));
         }
     }
-    some_texts(&names)
+    for other in others.iter_mut().filter(|other| other.faults.is_empty() && !now.has("", other)) {
+        other.lead = Some(t!(trial_found_later));
+    }
+    Advised { finding, others, later: later.filter(|_| plan.steps.len() == 1 && plan.edits.len() <= 1) }
 }
 
 /// Advises waiting, unless the cause is still there `later`.
@@ -100,77 +151,94 @@ fn recovers_alone(
     search: &mut Search<'_>,
     now: &Assessment,
     alone: &Trial,
-    later: &Assessment,
+    later: Assessment,
     finding: Finding,
-) -> Finding {
+) -> Advised {
     let time = alone.recovery(&search.goal);
     let seen = if finding.level == Some(Level::Changing) {
-        t!(trial_settles_alone, time)
+        Some(t!(trial_settles_alone, time))
     } else {
-        t!(trial_recovers_alone, parts = names(&search.goal), time)
+        let readings = reading::recovery(search, alone, &search.goal);
+        readings.map(|readings| t!(trial_recovers_alone, readings, parts = names(&search.goal), time))
     };
     if later.entries.iter().any(|entry| entry.finding.has_cause_of(&finding)) {
         // With an intermittent fault, the last surveys may only have been lucky.
         let is_lasting = !alone.has_relapsed(&search.goal);
         let is_noticed = now.services.tone > Tone::Good || search.goal.contains(&Part::ControlPlane);
-        return checked(search, now, finding).observed((is_lasting && is_noticed).then_some(seen));
+        return checked(search, now, finding).observed(seen.filter(|_| is_lasting && is_noticed));
     }
-    let finding = Finding { remaining: Some(cause_ids(later)), ..finding };
-    if finding.advice.is_some() && own_candidate(search, &finding).is_none() {
-        return finding.observed(seen);
+    // A fault that has a repair does not end by itself, although its rule may fall silent.
+    if !finding.faults.is_empty() && own_candidate(search, &finding).is_some() {
+        return checked(search, now, finding).observed(seen);
     }
-    finding.instead(t!(next_only_wait), format!("wait {time}")).observed(seen)
+    if finding.advice.is_some() && finding.wait().is_none() && own_candidate(search, &finding).is_none() {
+        return Advised::new(finding, Some(later)).observed(seen);
+    }
+    let finding = finding.instead(t!(next_only_wait), format!("wait {}", time.max(alone.steady_since())));
+    Advised::new(finding, Some(later)).observed(seen).observed(alone.cost())
 }
 
 /// The finding's command, if it changes something, in a form that keeps data in reach.
 fn own_candidate<'a>(search: &Search<'a>, finding: &Finding) -> Option<Candidate<'a>> {
-    let command = finding.command.clone().filter(|command| !search.trials.lab.is_query(command))?;
-    let plain = Candidate::new(command, finding.advice.clone());
+    let plain = Candidate::of(search.trials, finding)?;
     Some(plain.pinned(search.trials.cx).into_iter().next().unwrap_or(plain))
 }
 
+/// Tries the advice to wait, and extends it until the copy has settled.
+fn waited(trials: &Trials<'_>, finding: Finding, time: Duration) -> Advised {
+    trials.reserve();
+    let Ok(trial) = trials.run(&format!("wait {time}"), &Parts::new()) else {
+        return Advised::new(finding, None).observed(t!(trial_not_tried));
+    };
+    let finding = finding.run(format!("wait {}", time.max(trial.steady_since())));
+    Advised::new(finding, None).observed(trial.gain()).observed(trial.cost())
+}
+
 /// Tries a command that is not known to repair anything, and withdraws it if it fails or does lasting harm.
-fn checked(search: &mut Search<'_>, now: &Assessment, finding: Finding) -> Finding {
-    let Some(Candidate { mut command, mut advice, .. }) = own_candidate(search, &finding) else { return finding };
-    let trials = search.trials;
-    // An update that repairs nothing would leave a failing spec as the one to roll back to.
-    let mut updated = plan::updated_services(trials.cx, &command).into_iter();
-    if let Some(rollback) = updated.find_map(|service| update::way_back(trials.cx, service)) {
-        command = rollback;
-        advice = Some(t!(next_rollback));
+fn checked(search: &mut Search<'_>, now: &Assessment, finding: Finding) -> Advised {
+    if let Some(time) = finding.wait() {
+        return waited(search.trials, finding, time);
     }
-    let finding = finding.instead(advice, command.clone());
+    let Some(mut own) = own_candidate(search, &finding) else { return Advised::new(finding, None) };
+    // An update that repairs nothing would leave a failing spec as the one to roll back to.
+    let cx = search.trials.cx;
+    let mut updated = plan::updated_services(cx, &own.command).into_iter();
+    if let Some(rollback) = updated.find_map(|service| update::way_back(cx, service)) {
+        own.command = rollback;
+        own.advice = Some(t!(next_rollback));
+    }
+    let advised = tried(search, finding.clone(), own);
+    // The harm may come from another fault: a frozen node does not learn that a restart has moved tasks.
+    if advised.finding.command.is_none()
+        && let Some(all) = candidate::with_other_faults(search.trials, now, &finding)
+    {
+        return Advised { others: all.causes.clone(), ..tried(search, finding, all) };
+    }
+    advised
+}
+
+fn tried(search: &mut Search<'_>, finding: Finding, Candidate { command, advice, .. }: Candidate<'_>) -> Advised {
+    let trials = search.trials;
     trials.reserve();
     let earlier = search.take_trial(&command);
     let lacks_traffic = trials.is_overloaded && earlier.is_none();
     let result = earlier.map_or_else(|| trials.run(&command, &Parts::new()), Ok);
+    let withdrawn = Advised::new(finding.clone().instead(None, None), None);
+    let kept = Advised::new(finding.instead(advice, command.clone()), None);
     let command = shortened(&command, 70);
     let trial = match result {
         Ok(trial) => trial,
-        Err(Abort::NeedsInput) => return finding.observed(t!(trial_needs_input)),
-        Err(Abort::OutOfBudget) => return finding.observed(t!(trial_not_tried)),
+        Err(Abort::NeedsInput) => return kept.observed(t!(trial_needs_input)),
+        Err(Abort::OutOfBudget) => return kept.observed(t!(trial_not_tried)),
         Err(Abort::Failed(error)) => {
-            return finding.instead(None, None).observed(t!(trial_failed, command, error = shortened(&error, 170)));
+            return withdrawn.observed(t!(trial_failed, command, error = shortened(&error, 170)));
         }
     };
-    let worsened = lasting_harm(search, &trial);
-    if !worsened.is_empty() {
-        // The harm may come from another fault: a frozen node does not learn that a restart has moved tasks.
-        if let Some(all) = candidate::with_other_faults(trials, now, &finding) {
-            return checked(search, now, finding.instead(all.advice, all.command));
-        }
-        return finding.instead(None, None).observed(t!(trial_worse, command, parts = names(&worsened)));
+    match lasting_harm(search, &trial) {
+        worsened if !worsened.is_empty() => withdrawn.observed(t!(trial_worse, command, parts = names(&worsened))),
+        _ if lacks_traffic => kept.observed(t!(trial_without_traffic)),
+        _ => Advised { later: assess(trials, &trial), ..kept }.observed(trial.gain()).observed(trial.cost()),
     }
-    if lacks_traffic {
-        return finding.observed(t!(trial_without_traffic));
-    }
-    let Some(remaining) = remaining_causes(trials, &trial) else { return finding };
-    // A failed attempt leaves the assessment with any change, whether or not that helps.
-    let was_found = now.entries.iter().any(|entry| entry.finding.cause == finding.cause && !entry.is_attempt());
-    // So does a finding about a past event.
-    let is_gone = was_found && !finding.is_past && !remaining.contains(&message_id(&finding.cause));
-    let gain = trial.gain().or_else(|| is_gone.then(|| t!(trial_cause_gone, time = trial.length())));
-    Finding { remaining: Some(remaining), ..finding }.observed(gain).observed(trial.cost())
 }
 
 /// The parts that a trial has certainly left worse off than doing nothing would.
@@ -192,13 +260,9 @@ fn lasting_harm(search: &mut Search<'_>, trial: &Trial) -> Parts {
     worsened
 }
 
-/// The causes on a copy after its trial. Without a leader, most rules are quiet whatever is wrong.
-fn remaining_causes(trials: &Trials<'_>, trial: &Trial) -> Option<Vec<&'static str>> {
-    trials.examine(trial, |cx| cx.leader.is_some().then(|| cause_ids(&Assessment::new(cx))))
-}
-
-fn cause_ids(assessment: &Assessment) -> Vec<&'static str> {
-    assessment.entries.iter().map(|entry| message_id(&entry.finding.cause)).collect()
+/// The state of a copy after its trial. Without a leader, most rules are quiet whatever is wrong.
+fn assess(trials: &Trials<'_>, trial: &Trial) -> Option<Assessment> {
+    trials.examine(trial, |cx| cx.leader.is_some().then(|| Assessment::new(cx)))
 }
 
 /// The rule's own advice as a way to keep the change that a repair reverses. Its command must work too.
@@ -225,7 +289,8 @@ fn alternative<'a>(search: &mut Search<'a>, plan: &Plan<'a>, finding: &Finding) 
 }
 
 /// Makes a plan the next step, and names the changes that it reverses. `harmed` are the parts that suffer already.
-fn advised(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, mut finding: Finding) -> Finding {
+fn with_plan(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, advised: Advised) -> Advised {
+    let Advised { mut finding, others, later } = advised;
     let cx = search.trials.cx;
     let left = plan.trial.harm.among(&search.goal);
     let edits = &plan.edits;
@@ -249,29 +314,20 @@ fn advised(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, mut finding: Fi
         if access == DataAccess::Certain {
             let finding =
                 Finding { alternative: None, ..finding }.fact(t!(evidence_downgrade, service = service.name()));
-            return if own_candidate(search, &finding).is_some() {
-                finding.instead(None, cx.inspect(service))
-            } else {
-                finding
-            };
+            let has_command = own_candidate(search, &finding).is_some();
+            return Advised::new(if has_command { finding.instead(None, cx.inspect(service)) } else { finding }, None);
         }
         cautions.push(t!(next_back_up_first, service = service.name()));
     }
-    if plan.steps.len() == 1 && edits.len() <= 1 {
-        finding.remaining = remaining_causes(search.trials, &plan.trial);
-    }
     let advice = match &plan.steps[..] {
-        _ if !left.is_empty() => Some(t!(next_partial, parts = names(&(&search.goal - &left)))),
-        [(_, step)] if finding.outlasts_command() && step.advice == Some(t!(next_other_repair)) => {
-            Some(t!(next_other_cause))
-        }
         [(_, step)] => step.advice.clone(),
+        _ if !finding.faults.is_empty() => Some(t!(next_each_cause)),
         _ => Some(t!(next_sequence)),
     };
     let advice = advice.map(|advice| Text::join(cautions.into_iter().chain([advice]), " "));
     let reminder = edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| t!(next_correct_stack_file));
-    let finding = finding.instead(advice, plan::line(&plan.steps));
-    finding.observed(success(&search.goal, harmed, &left, plan)).observed(plan.trial.cost()).observed(reminder)
+    finding.observations.extend(reading::success(search, harmed, plan));
+    Advised { finding: finding.instead(advice, plan::line(&plan.steps)), others, later }.observed(reminder)
 }
 
 /// Whether a fault came after an edit. The problem may then have begun with that.
@@ -279,28 +335,4 @@ fn has_later_fault(cx: &Context<'_>, edit: &Edit) -> bool {
     let history = &cx.history;
     let mut later = history.faults().iter().filter(|index| history.records[**index].at > edit.at);
     later.any(|index| history.fault_role(*index) == Some(FaultRole::Failure))
-}
-
-fn success(goal: &Parts, harmed: &Parts, left: &Parts, Plan { edits, trial, .. }: &Plan<'_>) -> Text {
-    let clients: Parts = goal.iter().filter(|part| part.affects_clients()).cloned().collect();
-    let mut repaired = goal - left;
-    repaired.retain(|part| left.iter().all(|other| other.name() != part.name()));
-    let seen = if !clients.is_disjoint(harmed) && clients.is_disjoint(left) {
-        let again = !edits.is_empty();
-        let time = trial.recovery(&clients);
-        let serving = t!(trial_serving, again, time);
-        // Clients return at once after a repair of the network, whereas managers wait for TCP and an election.
-        let managers = trial.recovery(&[Part::ControlPlane].into());
-        if repaired.contains(&Part::ControlPlane) && managers > time {
-            t!(trial_control_plane_later, serving, time = managers)
-        } else {
-            serving
-        }
-    } else if repaired.is_empty() {
-        t!(trial_helped)
-    } else {
-        t!(trial_recovered, parts = names(&repaired), time = trial.recovery(&repaired))
-    };
-    let rest = (!left.is_empty()).then(|| t!(trial_left, parts = names(left)));
-    Text::join([seen].into_iter().chain(rest), " ")
 }

@@ -3,9 +3,11 @@
 use super::assessment::Level;
 use super::context::Context;
 use super::finding::{Finding, Severity, some_of};
-use super::{caution, failure, node};
+use super::{caution, failure, node, obeyed};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
+use crate::observe::release::Rollout;
+use crate::observe::why::rollout::is_outdated;
 use crate::observe::words::docker_name_of;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::object::{Availability, Mode, NodeState, Service, Task, TaskState, UpdateOrder};
@@ -70,6 +72,11 @@ pub(super) fn unsettled(cx: &Context<'_>, service: &Service) -> Option<Finding> 
         return None;
     }
     let name = service.name();
+    if has_overlap(cx, service)
+        && let Some(stopping) = obeyed::slow_stop(cx, service)
+    {
+        return Some(stopping.after(t!(cause_stop_outlasts_wait)).harms(Level::Changing));
+    }
     let changed = cx.history.records.iter().rev().take_while(|record| cx.world.now() - record.at < PATIENCE);
     let is_progress = |event: &TraceEvent| match event {
         TraceEvent::Task { service, .. } | TraceEvent::Service { name: service, .. } => service == name,
@@ -81,6 +88,17 @@ pub(super) fn unsettled(cx: &Context<'_>, service: &Service) -> Option<Finding> 
         false => Finding::note(t!(cause_converging, service = name, running, desired)).harms(Level::Changing),
     };
     Some(finding.run(cx.list_tasks(service)))
+}
+
+/// Whether a stop-first rollout has started a task beside the one that it replaces.
+fn has_overlap(cx: &Context<'_>, service: &Service) -> bool {
+    if cx.rollout(service).is_none_or(Rollout::starts_first) {
+        return false;
+    }
+    let stopping =
+        cx.tasks(service).filter(|task| task.status.state == TaskState::Running && task.desired == TaskState::Shutdown);
+    let mut old = stopping.filter(|task| is_outdated(task, service));
+    old.any(|old| cx.running(service).iter().filter_map(|(_, new)| new.task()).any(|new| new.name() == old.name()))
 }
 
 /// The containers of a removed service are still stopping.

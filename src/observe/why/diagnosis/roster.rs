@@ -9,11 +9,11 @@ use crate::swarm::world::quorum::Quorum;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 pub(super) struct Roster {
     quorum: Quorum,
     /// The term of the leader, if there is one.
-    term: Option<u64>,
+    pub(super) term: Option<u64>,
     /// The members that are Ready and have a session with a manager.
     ready: BTreeSet<Arc<str>>,
     /// The members that are known to be out of contact.
@@ -45,16 +45,12 @@ impl Roster {
     /// The managers or, failing that, the nodes that have returned since `before`.
     pub(super) fn gain_over(&self, before: &Self) -> Option<Text> {
         let Quorum { reachable, total } = self.quorum;
-        if reachable > before.quorum.reachable && self.term.is_some() {
+        let has_fewer_absent = total - reachable < before.quorum.total - before.quorum.reachable;
+        if (reachable > before.quorum.reachable || has_fewer_absent) && self.term.is_some() {
             return Some(t!(trial_managers, reachable, total));
         }
         let returned: Vec<_> = self.ready.intersection(&before.absent).collect();
         (!returned.is_empty()).then(|| t!(trial_nodes_ready, nodes = some_of(&returned), count = returned.len()))
-    }
-
-    /// Whether the leader of `before` has been through an election.
-    pub(super) fn has_elected_since(&self, before: &Self) -> bool {
-        before.term.is_some() && self.term > before.term
     }
 }
 

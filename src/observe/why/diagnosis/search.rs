@@ -2,6 +2,7 @@
 
 use super::assessment::Assessment;
 use super::candidate::{self, Candidate, Disruption};
+use super::finding::Finding;
 use super::harm::{Harm, Part, Parts};
 use super::plan::{self, Plan, Step, line};
 use super::status;
@@ -128,7 +129,7 @@ impl<'a> Search<'a> {
     }
 
     /// Replaces a plan's steps if these work too.
-    fn adopt(&mut self, plan: &mut Plan<'a>, steps: Vec<Step<'a>>) -> bool {
+    pub(super) fn adopt(&mut self, plan: &mut Plan<'a>, steps: Vec<Step<'a>>) -> bool {
         self.trials.reserve();
         let Ok(Some(other)) = self.attempt(steps) else { return false };
         plan.steps = other.steps;
@@ -153,7 +154,7 @@ impl<'a> Search<'a> {
                 && let Some(Edited::Service { new, .. }) = step.reverses.map(|edit| &edit.what)
                 && let Some(restart) = self.trials.cx.update(new, "--force")
             {
-                let restart = Candidate::new(restart, Some(t!(next_replace_tasks)));
+                let restart = Candidate::new(restart, Some(t!(next_replace_tasks)), Vec::new());
                 steps.insert(index, (pause, restart.pinned(self.trials.cx).pop().unwrap_or(restart)));
                 plan = self.attempt(steps).ok().flatten().unwrap_or(plan);
             }
@@ -161,9 +162,9 @@ impl<'a> Search<'a> {
         plan
     }
 
-    /// The best plan that repairs one of these parts and harms nothing.
-    pub(super) fn partial_repair(&self, failing: &Parts) -> Option<&Plan<'a>> {
-        let plans = self.closed.iter().chain(&self.open);
+    /// The best plan that repairs one of these parts and harms nothing. It ends the faults of `first`.
+    pub(super) fn partial_repair(&self, failing: &Parts, first: &Finding) -> Option<&Plan<'a>> {
+        let plans = self.closed.iter().chain(&self.open).filter(|plan| first.faults.is_empty() || plan.repairs(first));
         let helpful = plans.filter(|plan| plan.trial.harm.among(failing) != *failing);
         let best =
             helpful.filter(|plan| self.worsened(&plan.trial.harm).is_empty()).min_by_key(|plan| self.rank(plan))?;

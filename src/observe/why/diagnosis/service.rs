@@ -9,6 +9,7 @@ use super::{
 };
 use crate::i18n::t;
 use crate::observe::WorldView;
+use crate::observe::faults::FaultId;
 use crate::observe::why::{pending, rollout};
 use crate::observe::words::docker_name_of;
 use crate::swarm::object::{Mode, NodeKey, Service, Task, TaskState};
@@ -144,7 +145,9 @@ pub(super) fn task_findings(cx: &Context<'_>, service: &Service, selects: &dyn F
     }
     let (starting, troubled): (Vec<_>, Vec<_>) = suspects.iter().partition(|(kind, _)| *kind == Suspicion::Starting);
     let examined = troubled.into_iter().take(MAX_SLOTS).chain(starting.into_iter().take(MAX_STARTING));
-    let found = examined.filter_map(|(_, slot)| diagnose_slot(cx, service, slot));
+    let found = examined.filter_map(|(_, slot)| {
+        Some(update::unless_rolled_back(cx, service, slot.last()?, diagnose_slot(cx, service, slot)?))
+    });
     let mut kinds = BTreeSet::new();
     let distinct = found.filter(|finding| kinds.insert((finding.severity, finding.level, message_id(&finding.cause))));
     distinct.map(|finding| update::blocked_by(cx, service, finding)).collect()
@@ -247,8 +250,12 @@ fn waiting(cx: &Context<'_>, service: &Service, task: &Task) -> Option<Finding> 
         return Some(finding.advise(t!(next_wait)).run(format!("wait {}", health.check().interval)));
     }
     let lead = t!(cause_task_not_running_yet, task = name);
+    let registry = cx.faults().iter().find(|fault| fault.id == FaultId::Registry);
     if task.status.state == TaskState::Preparing
-        && let Some(finding) = cx.host_of(task).and_then(node::slow_creation)
+        && let Some(finding) = cx
+            .host_of(task)
+            .and_then(node::slow_creation)
+            .or_else(|| registry.filter(|_| !cx.world.env.registry.is_down()).map(|fault| Finding::of_fault(cx, fault)))
     {
         return Some(finding.after(lead));
     }

@@ -33,6 +33,8 @@ pub(super) struct ServiceStatus {
     pub(super) name: Arc<str>,
     pub(super) serving: Serving,
     pub(super) has_clients: bool,
+    /// Fewer containers run than it has replicas. This is known even without a leader.
+    pub(super) is_short: bool,
     /// The state in which its tasks keep ending, if a slot is in a restart loop.
     pub(super) restarts: Option<TaskState>,
     /// The nodes at which every request fails, if none fails at any other.
@@ -136,6 +138,7 @@ fn status(cx: &Context<'_>, survey: &mut Survey<'_>, service: &Service) -> Optio
         failing_link,
         serving: under_overload(cx, containers).map_or(serving, |loaded| loaded.max(serving)),
         has_clients,
+        is_short: matches!(service.spec.mode, Mode::Replicated { replicas } if containers.len() < replicas as usize),
         restarts: service::restart_loop(cx, service),
         failing_nodes,
         failed_probe: failed.into_iter().next().map(|failure| failure.probe),

@@ -16,11 +16,10 @@ pub(super) fn link_of(cx: &Context<'_>, trace: &RequestTrace) -> Option<(HostId,
     }
     let attempts = cx.world.env.requests().paths(trace.number);
     let DropCause::Poor(a, b) = attempts.iter().flatten().rev().find_map(|step| step.cause)? else { return None };
-    let net = &cx.world.env.net;
-    let link = net.link(a, b);
+    let link = cx.world.env.net.link(a, b);
     // The handshake and the request each take a round trip. If those fit in the timeout, the server was too slow.
     let is_to_blame = link.is_lossy() || link.longest_delay() * 4 >= trace.took;
-    (is_to_blame && net.quality(a, b) >= Quality::Unstable).then_some((a, b))
+    (is_to_blame && link::as_bad_as(cx, a, b, Quality::Unstable).is_some()).then_some((a, b))
 }
 
 /// The link on which a recent request to a service timed out.

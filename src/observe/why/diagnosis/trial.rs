@@ -22,6 +22,8 @@ const MAX_BUDGET: u64 = 150_000;
 const SURVEYS: [i64; 12] = [5, 10, 15, 20, 30, 40, 50, 60, 80, 100, 120, 150];
 /// A result counts once this many surveys in a row agree on it.
 const STEADY: usize = 3;
+/// The time between additional surveys. Three of them span the default restart delay.
+const RECHECK: Duration = Duration::from_secs(2);
 /// How long a copy is watched. It covers the longest backoff of TCP.
 const HORIZON: Duration = Duration::from_minutes(3);
 /// The same for a copy whose tasks keep failing, or that has nothing to repair.
@@ -83,18 +85,22 @@ impl Trial {
         self.rosters.iter().rev().take(STEADY).all(|(_, roster)| !roster.is_settling)
     }
 
+    /// The time from which the leader and its list of nodes stayed as they were at the end. Zero if they never settled.
+    pub(super) fn steady_since(&self) -> Duration {
+        let steady =
+            self.rosters.iter().rev().take_while(|(_, roster)| roster == self.last_roster() && !roster.is_settling);
+        steady.last().map_or(Duration::ZERO, |(time, _)| *time)
+    }
+
     /// Says which managers or nodes came back for good, and when.
     pub(super) fn gain(&self) -> Option<Text> {
-        let (_, before) = &self.rosters[0];
-        let gain = self.last_roster().gain_over(before)?;
-        let rosters = self.rosters.iter().rev();
-        let (time, _) = rosters.take_while(|(_, roster)| roster.gain_over(before).as_ref() == Some(&gain)).last()?;
-        Some(t!(trial_gain, gain, time))
+        let gain = self.last_roster().gain_over(&self.rosters[0].1)?;
+        (self.steady_since() > Duration::ZERO).then(|| t!(trial_gain, gain, time = self.steady_since()))
     }
 
     /// Mentions an election that interrupted a working leader.
     pub(super) fn cost(&self) -> Option<Text> {
-        self.last_roster().has_elected_since(&self.rosters[0].1).then(|| t!(trial_election))
+        (self.last_roster().term > Some(self.rosters[0].1.term?)).then(|| t!(trial_election))
     }
 
     /// Whether these parts were harmed again after a survey had found them unharmed.
@@ -102,10 +108,14 @@ impl Trial {
         !self.surveys.is_sorted_by_key(|(_, harm)| harm.among(parts).is_empty())
     }
 
-    /// The time from which every survey found these parts unharmed.
+    /// The time from which every survey found these parts unharmed. An election between two surveys counts as harm.
     pub(super) fn recovery(&self, parts: &Parts) -> Duration {
-        let unharmed = self.surveys.iter().rev().take_while(|(_, harm)| harm.among(parts).is_empty());
-        unharmed.last().map_or(self.length(), |(time, _)| *time)
+        let surveys = self.surveys.iter().rev().zip(self.rosters.iter().rev());
+        let unharmed = surveys.take_while(|((_, harm), (_, roster))| {
+            harm.among(parts).is_empty()
+                && (roster.term == self.last_roster().term || !parts.contains(&Part::ControlPlane))
+        });
+        unharmed.last().map_or(self.length(), |((time, _), _)| *time)
     }
 }
 
@@ -213,6 +223,14 @@ impl<'a> Trials<'a> {
             }
         }
         trial.surveys.iter().rev().take(STEADY).for_each(|(_, harm)| trial.harm.merge(harm));
+        // The callers of a service that keeps failing can pass the last surveys by luck.
+        if last.has_failures && trial.harm.among(goal).is_empty() {
+            for _ in 0..STEADY {
+                self.advance(&mut *trial.copy, |copy, events| copy.pass(copy.world().now() + RECHECK, events))?;
+                let harm = self.examine(&trial, |cx| self.expected.survey(cx, goal));
+                trial.harm.merge(&harm);
+            }
+        }
         if with_traffic && trial.copy.world().env.requests().loads.is_empty() {
             // The overload has ended with its traffic, which is not the commands' doing.
             trial.harm.merge(&self.expected.survey(self.cx, goal));
@@ -243,6 +261,7 @@ impl<'a> Trials<'a> {
             revision,
             is_updating: cx.services().any(|service| is_updating(cx, service)),
             is_failing: services(cx, &harmed).any(|service| has_just_failed(cx, service)),
+            has_failures: cx.services().any(|service| has_just_failed(cx, service)),
             harm,
         }
     }
@@ -255,6 +274,8 @@ struct Survey {
     is_updating: bool,
     /// Tasks of a service that is to be repaired keep failing.
     is_failing: bool,
+    /// Those of any service do.
+    has_failures: bool,
 }
 
 fn budget(cx: &Context<'_>) -> u64 {

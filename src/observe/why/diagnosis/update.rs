@@ -87,9 +87,24 @@ pub(super) fn after_monitor(cx: &Context<'_>, service: &Service, task: &Task, fi
 /// A Pending task has an earlier spec, and an update or a rollback has yet to replace it.
 pub(super) fn replaces_pending(cx: &Context<'_>, service: &Service, task: &Task) -> Option<Finding> {
     let rollback = cx.rollout(service).filter(|rollout| rollout.is_running())?.is_rollback;
-    let finding =
-        Finding::note(t!(cause_replacing_pending)).after(t!(cause_under_way, service = service.name(), rollback));
+    let finding = Finding::note(t!(cause_replacing_pending, is_pending = true)).after(t!(
+        cause_under_way,
+        service = service.name(),
+        rollback
+    ));
     (!is_same_spec(&task.spec.api, &service.spec.task.api)).then(|| finding.run(cx.list_tasks(service)))
+}
+
+/// The finding about a task, unless a rollback that is under way is about to end the failure with the task.
+pub(super) fn unless_rolled_back(cx: &Context<'_>, service: &Service, task: &Task, finding: Finding) -> Finding {
+    let is_rolling_back = cx.rollout(service).is_some_and(|rollout| rollout.is_rollback && rollout.is_running());
+    match replaces_pending(cx, service, task) {
+        Some(note) if is_rolling_back && finding.severity < Severity::Note && finding.faults.is_empty() => {
+            let cause = t!(cause_replacing_pending, is_pending = false);
+            Finding { cause, ..note }.fact(finding.summary()).harms(Level::Changing)
+        }
+        _ => finding,
+    }
 }
 
 /// An update of a global service has left the old task on a paused node.
