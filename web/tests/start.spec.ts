@@ -23,8 +23,11 @@ base("a click during the download shows its progress, and then the lab", async (
   let finish = () => {};
   const released = new Promise<void>((resolve) => (finish = resolve));
   const slow = createServer(async (request, response) => {
-    const original = await fetch(new URL(request.url ?? "", site.url));
-    const content = Buffer.from(await original.arrayBuffer());
+    // The site may stop while the page still loads a file in the background.
+    const original = await fetch(new URL(request.url ?? "", site.url)).catch(() => undefined);
+    const body = await original?.arrayBuffer().catch(() => undefined);
+    if (!original || !body) return void response.destroy();
+    const content = Buffer.from(body);
     const half = Math.ceil(content.length / 2);
     response.writeHead(original.status, { "content-type": original.headers.get("content-type") ?? "" });
     response.write(content.subarray(0, half));
