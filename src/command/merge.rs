@@ -5,7 +5,7 @@ use super::{read_text, scenarios};
 use crate::args::MergeArgs;
 use crate::report::Summary;
 use crate::report::sweep::SeedSelection;
-use crate::scenario::sweep::{Seeds, Shard};
+use crate::scenario::sweep::{Origin, Seeds, Shard};
 use crate::scenario::{Override, Plan};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -113,6 +113,14 @@ fn check_shards(parts: &[Part]) -> Result<(), String> {
             part.coverage().ok_or_else(|| format!("{file}: expected the JSON output of `sweep` or `compare`"))?;
         if json["format"] != 1 || !json["digest"].is_string() {
             return Err(format!("{file}: written by another version of swarmlab; run this shard again"));
+        }
+        let origins = [first, part].map(|each| Origin::from_json(&each.json));
+        if origins[0] != origins[1] {
+            let [one, other] = origins.map(|it| it.map_or("a release before 0.9.0".into(), |it| it.to_string()));
+            return Err(format!(
+                "{} is from {one}, but {file} is from {other}; run every shard with one version",
+                first.file
+            ));
         }
         let differs = |key: &str| json[key] != first.json[key];
         let differences = [

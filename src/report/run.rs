@@ -61,6 +61,7 @@ impl<'a> RunReport<'a> {
         }
         report["notes"] = summary.notes_json();
         report["assumptions"] = summary.assumptions().into();
+        crate::scenario::sweep::Origin::current().add_to(&mut report);
         report["strict"] = plan.strict.into();
         report["warnings"] = summary.warnings().to_json();
         if summary.exit_status() == 1 {

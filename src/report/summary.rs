@@ -8,7 +8,7 @@ use super::text::hanging_indent;
 use super::warnings::WarningReport;
 use crate::engine::Time;
 use crate::markup::junit::Status;
-use crate::scenario::sweep::{Distribution, Ending, Finding, Seeds, Trial, check_names, diagnose, digest_of};
+use crate::scenario::sweep::{Distribution, Ending, Finding, Origin, Seeds, Trial, check_names, diagnose, digest_of};
 use crate::scenario::{Measured, Observations, Override, Plan, SweepRule, Ties};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,6 +24,8 @@ pub(super) struct Subject {
     pub(super) file: String,
     pub(super) set: Vec<String>,
     pub(super) digest: String,
+    /// `None` in shards of earlier releases.
+    pub(super) origin: Option<Origin>,
     /// The name and line of each check of a run.
     pub(super) checks: Vec<(String, Option<usize>)>,
     /// One for each expectation. Shards of earlier releases have none.
@@ -50,6 +52,11 @@ pub struct Summary {
     pub(super) trials: Vec<Trial>,
     /// The text of the shrunk scenario, for the HTML report.
     pub shrunk: Option<String>,
+}
+
+/// The line that precedes a command to replay a seed, if the version is known.
+pub(super) fn version_line(origin: Option<&Origin>) -> String {
+    origin.map(|origin| format!("version: {origin}\n")).unwrap_or_default()
 }
 
 /// The verdict on one check over all seeds.
@@ -114,6 +121,7 @@ impl Summary {
             file: plan.path.clone(),
             set: overrides.iter().map(ToString::to_string).collect(),
             digest: digest_of(plan),
+            origin: Some(Origin::current()),
             checks: check_names(plan).into_iter().map(|name| (name, lines.next())).collect(),
             bounded: plan.expectations.iter().map(Bounded::of).collect(),
             shuffled_ties: Some(plan.ties == Ties::Shuffled),
@@ -164,7 +172,7 @@ impl Summary {
             .iter()
             .flat_map(|trial| trial.observations.warnings.iter().flatten().map(|warning| (trial.seed, None, warning)));
         WarningReport::new(warnings, &self.subject.file, self.trials.len(), self.subject.strict)
-            .with_overrides(&self.subject.set)
+            .with_replay(&self.subject.set, self.subject.origin.as_ref())
     }
 
     /// The scenario's name.
@@ -283,8 +291,9 @@ impl Summary {
         let (source, replay) = (self.location(self.line_of(finding)), self.replay_command(seed));
         let why = self.adapt_hints(seed, finding.why_at.or(finding.inspect_at).unwrap_or(Time::ZERO), &finding.why);
         format!(
-            "{}{why}source:  {source}\nreplay:  {replay}\nopen UI: {}",
+            "{}{why}source:  {source}\n{}replay:  {replay}\nopen UI: {}",
             finding.faults,
+            version_line(self.subject.origin.as_ref()),
             self.ui_command(seed, finding)
         )
     }

@@ -134,6 +134,9 @@ fn verdict(report: &Report, plan_summary: Option<&Summary>, painter: Painter) ->
         + report.outputs.iter().filter(|output| output.faults.is_empty()).count();
     let unknown = judgements().filter(|judgement| matches!(judgement, ExpectationOutcome::Unknown { .. })).count();
     let mut summary = match total {
+        0 if plan_summary.is_some_and(|summary| !summary.sweep_checks().is_empty()) => {
+            "nothing was checked, because only `swarmlab sweep` judges these checks".to_owned()
+        }
         0 => "no checks defined".to_owned(),
         1 => format!("{passed} of 1 check passed"),
         _ => format!("{passed} of {total} checks passed"),

@@ -1,6 +1,6 @@
 //! Exports the trace as JSON Lines, with one object per record, in order.
 //!
-//! Schema (`format` 1): the first line is a header, `{"format":1,"seed":N,"fingerprint":"..."}`. Every other object has
+//! Schema (`format` 1): the first line is a header, with `format`, `seed`, `fingerprint`, `version` and `model`. Every other object has
 //! `event` (the number of the event that produced the record), `cause` (the event that scheduled that event, or 0 for
 //! startup), `at` (virtual nanoseconds since the start, negative while the cluster boots) and `kind`. The remaining
 //! keys depend on the kind, and spell hosts, services and states as Docker and SwarmKit do.
@@ -12,6 +12,7 @@
 //! record has the time at which its command started. Each further command of one line adds 10^12 to the line's number.
 
 use crate::scenario::run::Run;
+use crate::scenario::sweep::Origin;
 use crate::swarm::api::time::rfc3339;
 use crate::swarm::object::Mode;
 use crate::swarm::scheduler::Policy;
@@ -24,11 +25,12 @@ use std::fmt::Write;
 /// Returns the complete trace of a run.
 pub fn trace_lines(run: &Run) -> String {
     let world = run.session.world();
-    let header = json!({
+    let mut header = json!({
         "format": 1,
         "seed": run.seed,
         "fingerprint": world.env.kernel.fingerprint().to_string(),
     });
+    Origin::current().add_to(&mut header);
     let mut text = format!("{header}\n");
     for record in world.env.trace.iter() {
         let mut object = json!({

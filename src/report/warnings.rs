@@ -1,11 +1,13 @@
 //! The warnings of many runs, grouped by kind and line, as every report shows them.
 
 use super::hints;
+use super::summary::version_line;
 use super::summary::{CheckResult, command};
 use super::text::hanging_indent;
 use crate::engine::Time;
 use crate::markup::junit::Status;
 use crate::scenario::Warning;
+use crate::scenario::sweep::Origin;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -18,6 +20,7 @@ pub(super) struct WarningReport<'a> {
     file: &'a str,
     /// The `--set` options that all runs share. `None` in a comparison, whose runs differ.
     overrides: Option<&'a [String]>,
+    origin: Option<&'a Origin>,
     /// The number of runs, with or without warnings.
     runs: usize,
     strict: bool,
@@ -49,11 +52,11 @@ impl<'a> WarningReport<'a> {
             group.runs += 1;
             group.policies.extend(policy.filter(|policy| !group.policies.contains(policy)));
         }
-        Self { groups: groups.into_values().collect(), file, overrides: None, runs, strict }
+        Self { groups: groups.into_values().collect(), file, overrides: None, origin: None, runs, strict }
     }
 
-    pub(super) fn with_overrides(self, overrides: &'a [String]) -> Self {
-        Self { overrides: Some(overrides), ..self }
+    pub(super) fn with_replay(self, overrides: &'a [String], origin: Option<&'a Origin>) -> Self {
+        Self { overrides: Some(overrides), origin, ..self }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -82,7 +85,8 @@ impl<'a> WarningReport<'a> {
             };
             let depends_on_seed = *runs < self.runs || !first.faults.is_empty();
             let replay = self.overrides.filter(|_| depends_on_seed).map(|set| command("run", self.file, *seed, set));
-            let replay = replay.map(|replay| format!("replay:  {replay}\n")).unwrap_or_default();
+            let replay =
+                replay.map(|replay| format!("{}replay:  {replay}\n", version_line(self.origin))).unwrap_or_default();
             CheckResult {
                 name: first.kind.title().to_owned()
                     + &first.line.map(|line| format!(" (line {line})")).unwrap_or_default(),

@@ -135,6 +135,8 @@ pub struct Comparison {
     pub(crate) scenario: String,
     pub(crate) file: String,
     pub(crate) digest: String,
+    /// `None` for the shards of earlier releases.
+    pub(crate) origin: Option<super::sweep::Origin>,
     pub(crate) strict: bool,
     pub(crate) seeds: Seeds,
     pub(crate) shard: Option<Shard>,
@@ -161,6 +163,7 @@ impl Comparison {
             scenario: plan.name.clone(),
             file: plan.path.clone(),
             digest,
+            origin: Some(super::sweep::Origin::current()),
             strict: plan.strict,
             seeds,
             shard,

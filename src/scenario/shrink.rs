@@ -100,8 +100,14 @@ pub fn shrink(plan: &Plan, options: &Options, cancelled: &dyn Fn() -> bool) -> R
         complete: !search.is_exhausted(),
     };
     let Symptom { at, explanation, .. } = &search.symptom;
-    let header =
-        format!("Shrunk from {}, seed {}: {shrunk}\nFails at {at}: {check}\n{explanation}", plan.name, trial.seed);
+    let header = format!(
+        "Shrunk from {}, seed {}: {shrunk}\nFails at {at}: {check}\n{explanation}\n\
+         This explains one run of {}, with copies of the files.\n\
+         It is no regression test: to test a fix, sweep the original scenario.",
+        plan.name,
+        trial.seed,
+        super::sweep::Origin::current()
+    );
     let header: String = header.lines().map(|line| format!("# {}\n", line.replace(char::is_control, " "))).collect();
     shrunk.text.insert_str(0, &(header + "\n"));
     Ok(shrunk)

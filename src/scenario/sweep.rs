@@ -60,6 +60,36 @@ impl Seeds {
     }
 }
 
+/// The release and the model that made a result. A seed replays alike only with the same ones.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub(crate) struct Origin {
+    version: String,
+    model: String,
+}
+
+impl Origin {
+    pub(crate) fn current() -> Self {
+        Self { version: env!("CARGO_PKG_VERSION").into(), model: MODEL.into() }
+    }
+
+    /// Reads the keys `version` and `model` of a report. Those of releases before 0.9.0 lack them.
+    pub(crate) fn from_json(report: &serde_json::Value) -> Option<Self> {
+        Some(Self { version: report["version"].as_str()?.into(), model: report["model"].as_str()?.into() })
+    }
+
+    /// Adds those keys to a report.
+    pub(crate) fn add_to(&self, report: &mut serde_json::Value) {
+        report["version"] = self.version.as_str().into();
+        report["model"] = self.model.as_str().into();
+    }
+}
+
+impl std::fmt::Display for Origin {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "swarmlab {}, model {}", self.version.escape_debug(), self.model.escape_debug())
+    }
+}
+
 /// Identifies the inputs of a sweep and the model that runs them. Only results with equal digests may be combined.
 pub fn digest(inputs: &[&str]) -> String {
     let mut hash = Sha256::new_with_prefix(MODEL);

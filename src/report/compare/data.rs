@@ -72,7 +72,7 @@ pub fn json(comparison: &Comparison) -> Value {
     });
     let summaries = |column| comparison.summarise(column).iter().map(|row| summary(comparison, row)).collect();
     let variant = |index| json!({"policy": comparison.policy(index), "vary": settings(comparison, index)});
-    json!({
+    let mut json = json!({
         "format": 1,
         "scenario": comparison.scenario,
         "digest": comparison.digest,
@@ -93,7 +93,11 @@ pub fn json(comparison: &Comparison) -> Value {
         "charts": comparison.charted.iter().map(|column| comparison.key(*column)).collect::<Value>(),
         "workloads": by_workload(comparison, &summaries),
         "workload_list": comparison.workloads,
-    })
+    });
+    if let Some(origin) = &comparison.origin {
+        origin.add_to(&mut json);
+    }
+    json
 }
 
 /// A list that results from earlier releases lack.
@@ -117,6 +121,7 @@ pub fn from_json(json: &Value) -> Option<Comparison> {
         scenario: text(&json["scenario"])?,
         file: text(&json["file"]).unwrap_or_default(),
         digest: text(&json["digest"])?,
+        origin: crate::scenario::sweep::Origin::from_json(json),
         strict: json["strict"] == true,
         seeds: Seeds::parse(&format!("{}..{}", json["first_seed"], json["last_seed"])).ok()?,
         shard: json["shard"].as_str().map(Shard::parse).transpose().ok()?,

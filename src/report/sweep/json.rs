@@ -38,6 +38,9 @@ impl Summary {
     pub fn to_json(&self) -> Value {
         let mut json = self.results_json();
         json["digest"] = self.digest().into();
+        if let Some(origin) = &self.subject.origin {
+            origin.add_to(&mut json);
+        }
         json["ties"] = self.subject.shuffled_ties.map(|shuffled| if shuffled { "shuffled" } else { "natural" }).into();
         json["checks"] = self.checks_json();
         if self.selection.shard.is_some() {

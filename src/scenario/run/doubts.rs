@@ -7,7 +7,7 @@ use crate::predicate::{BlindSpotKind, Claim, Condition, NameKind, Verdict};
 use crate::scenario::warning::WarningKind;
 use crate::session::Session;
 
-/// How long a condition that held at once is watched for turning false.
+/// How long a condition that held at once is watched for turning false, whatever its own deadline.
 const RELAPSE_TIME: Duration = Duration::from_minutes(2);
 
 /// A warning without its place in a file.
@@ -173,6 +173,7 @@ const LOOKUP_TIME: Duration = Duration::from_secs(1);
 #[derive(Clone, Debug)]
 pub(crate) struct Relapse {
     start: Time,
+    /// The deadline of the check, by which the condition may recover.
     until: Time,
     turned_false: Option<Time>,
     recovered: bool,
@@ -186,7 +187,7 @@ impl Relapse {
     /// The time after which verdicts no longer matter.
     pub(crate) fn deadline(&self) -> Time {
         match self.turned_false {
-            None => self.until.min(self.start.saturating_add(RELAPSE_TIME)),
+            None => self.start.saturating_add(RELAPSE_TIME),
             Some(at) if self.recovered => at,
             Some(_) => self.until,
         }

@@ -168,6 +168,11 @@ impl Evidence {
         if is_doubted && watcher.judge(view) == (&Verdict::True, true) {
             self.check_blind_spots(watcher, view);
         }
+        self.watch_relapse(watcher, view);
+    }
+
+    /// The part of [`Self::follow_relapse`] that goes on after the check's deadline.
+    pub(crate) fn watch_relapse(&mut self, watcher: &mut Watcher, view: &WorldView<'_>) {
         if let Some(relapse) = self.relapse.as_mut().filter(|relapse| view.now() <= relapse.deadline()) {
             relapse.observe(view.now(), watcher.judge(view).0);
         }

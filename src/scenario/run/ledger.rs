@@ -8,7 +8,7 @@ use crate::observe::events::role_of;
 use crate::observe::{WorldView, nearest};
 use crate::predicate::{NameKind, TextTest};
 use crate::session::{CompletedCommand, Session, TerminalId};
-use crate::swarm::daemon::image::{familiar, repository, tagged, without_registry};
+use crate::swarm::daemon::image::{catalogue_name, familiar, repository, tagged};
 use crate::swarm::world::{AnyFault, Fault, FaultRole};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -304,7 +304,7 @@ fn misses_pinned(test: &TextTest, image: &str) -> bool {
 /// Whether a definition can apply to an image, as in `Catalogue::behaviour`.
 pub(super) fn describes(definition: &str, image: &str) -> bool {
     let (definition, image) = (familiar(definition), tagged(image));
-    [&image, without_registry(&image)].into_iter().any(|image| {
+    [&image, catalogue_name(&image)].into_iter().any(|image| {
         let tag = |reference: &'_ str| reference[repository(reference).len()..].trim_start_matches(':').to_owned();
         let is_variant = matches!(&*tag(definition), "fpm" | "alpine") && tag(image).contains(&tag(definition));
         repository(image) == repository(definition) && (tag(definition).is_empty() || image == definition || is_variant)

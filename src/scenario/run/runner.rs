@@ -320,6 +320,7 @@ impl<'a> Runner<'a> {
             // Verdicts before the window opens do not matter, and the condition is evaluated when it opens.
             let (from, until) = judge.span();
             if now < from || now > until {
+                evidence.watch_relapse(watcher, &view);
                 continue;
             }
             if judge.settled().is_some() {

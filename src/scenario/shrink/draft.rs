@@ -286,7 +286,8 @@ impl<'a> Original<'a> {
     }
 
     pub(super) fn render(&self, draft: &Draft) -> String {
-        let mut out = format!("format = {}\n{}", crate::scenario::FORMAT, entry("name", &self.plan.name));
+        let mut out =
+            format!("format = {}\n{}", crate::scenario::FORMAT, entry("name", &format!("{:.96}.min", self.plan.name)));
         // TOML integers are signed. A larger seed has to be given with --seed.
         out.extend(i64::try_from(self.seed).map(|seed| format!("seed = {seed}\n")));
         out += &draft.time_entry("duration", draft.end);

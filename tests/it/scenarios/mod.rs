@@ -7,6 +7,7 @@ pub(crate) mod determinism;
 mod equivalence;
 mod false_passes;
 mod fast_paths;
+mod gates;
 mod incremental;
 mod missed_releases;
 #[cfg(feature = "mutants")]
