@@ -129,7 +129,9 @@ fn every_cut_is_named_although_one_command_heals_them_all() {
     lab.run("cut m1 -> m2; cut m1 -> m3; wait 1m");
     let facts = lab.assessment().facts();
     let cuts = ["active_one_way", "cause_link_down"].into_iter().flat_map(|kind| all_stated(&facts, kind));
-    assert_eq!(Vec::from_iter(cuts.map(|cut| argument(cut, "to"))), ["m2", "m3"]);
+    let mut ends = Vec::from_iter(cuts.map(|cut| argument(cut, "to")));
+    ends.sort();
+    assert_eq!(ends, ["m2", "m3"]);
 }
 
 #[test]

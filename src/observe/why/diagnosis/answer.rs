@@ -5,10 +5,10 @@ use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, argument, message_id, shortened, some_of};
 use super::harm::Part;
 use super::repair::{self, Advised};
-use super::{caution, group, plan, stack};
+use super::{caution, group, membership, plan, stack};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
-use crate::observe::faults::ActiveFault;
+use crate::observe::faults::{ActiveFault, FaultId};
 use crate::observe::why::Explanation;
 use crate::observe::why::explanation::Line;
 use crate::shell::quote;
@@ -230,7 +230,12 @@ pub(super) fn also_found(
 }
 
 pub(super) fn with_repair(cx: &Context<'_>, fault: &ActiveFault) -> Text {
-    t!(answer_fault, fault = Finding::of_fault(cx, fault).cause, command = fault.repair)
+    let cause = Finding::of_fault(cx, fault).cause;
+    // Bringing back a host that was removed would undo a recovery.
+    if matches!(fault.id, FaultId::Host(_, host) if membership::removed(cx, cx.world.host(host)).is_some()) {
+        return cause;
+    }
+    t!(answer_fault, fault = cause, command = fault.repair)
 }
 
 pub(super) fn list(out: &mut Explanation, others: Vec<Text>, limit: usize) {

@@ -54,9 +54,8 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
 fn with_causes(cx: &Context<'_>, assessment: &Assessment, mut out: Explanation, first: &Entry) -> Explanation {
     let first = group::with_other_hosts(cx, assessment, first);
     let advised = advised(cx, assessment, &first);
-    let chosen =
-        assessment.ranked.iter().chain(&assessment.probed).find(|it| it.finding.cause == advised.finding.cause);
-    let entry = chosen.filter(|_| first.finding.cause != advised.finding.cause).unwrap_or(&first);
+    let mut entries = [&first].into_iter().chain(&assessment.ranked).chain(&assessment.probed);
+    let entry = entries.find(|entry| entry.finding.cause == advised.finding.cause).unwrap_or(&first);
     let mut others = other_causes(cx, assessment, &advised);
     let mut finding = advised.finding;
     let loss = assessment.entries.iter().find(|entry| entry.finding.is_data_loss);

@@ -232,7 +232,9 @@ pub(super) fn status(cx: &Context<'_>) -> Option<Finding> {
     cx.leader?;
     let cause = t!(cause_quorum_holds, reachable, total, needed = cx.quorum.needed(), spare = margin(cx));
     let fault = link::delaying_election(cx).or_else(|| manager_fault(cx).map(|fault| Finding::of_fault(cx, fault)));
-    if let Some(fault) = fault.filter(|_| reachable == total) {
+    if reachable == total
+        && let Some(fault) = fault
+    {
         return Some(fault.after(cause).rated(Severity::Warning));
     }
     let finding = Finding::status(cause).fact(total.is_multiple_of(2).then(|| t!(evidence_even_managers)));

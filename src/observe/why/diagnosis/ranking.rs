@@ -4,7 +4,7 @@ use super::assessment::{Entry, Level, Topic};
 use super::context::Context;
 use super::finding::{Finding, Severity, message_id};
 use super::status::{ServiceStatus, Serving};
-use crate::observe::faults::FaultKind;
+use crate::observe::faults::{FaultId, FaultKind};
 use std::collections::BTreeSet;
 
 /// The causes that only say where a request ended, as it may between two crashes.
@@ -61,10 +61,14 @@ fn harm_to_clients<'e>(
     // Without a leader, a node that returns gets no tasks. But the quorum alone must not read as the reason of an outage.
     if cx.leader.is_none() {
         return probed.find(|probe| {
-            probe.finding.faults.iter().any(|fault| {
-                let is_elsewhere = fault.hosts().into_iter().all(|host| !cx.votes(cx.world.host(host)));
-                fault.kind() == FaultKind::Port || (is_elsewhere && is_down(probe) && cx.quorum.is_lost())
-            })
+            let faults = &probe.finding.faults;
+            let mut hosts = faults.iter().flat_map(FaultId::hosts);
+            let is_elsewhere = match faults[..] {
+                [] => ranked.iter().any(|entry| entry.finding.cause == probe.finding.cause),
+                _ => hosts.all(|host| !cx.votes(cx.world.host(host))),
+            };
+            faults.iter().any(|fault| fault.kind() == FaultKind::Port)
+                || (is_elsewhere && is_down(probe) && cx.quorum.is_lost())
         });
     }
     let found = probed.find_map(|probe| match ranked.iter().find(|entry| entry.finding.has_cause_of(&probe.finding)) {

@@ -115,10 +115,10 @@ pub(super) fn advise(
 
 /// Starts a plan with the repair of a finding's fault, unless it has that. False if the plan then fails.
 fn include_fault<'a>(search: &mut Search<'a>, plan: &mut Plan<'a>, finding: &Finding) -> bool {
-    let Some(own) = own_candidate(search, finding).filter(|_| !finding.faults.is_empty() && !plan.repairs(finding))
-    else {
+    if finding.faults.is_empty() || plan.repairs(finding) {
         return true;
-    };
+    }
+    let Some(own) = own_candidate(search, finding) else { return true };
     let steps = [&[(Duration::ZERO, own)], &plan.steps[..]].concat();
     search.adopt(plan, steps)
 }
@@ -137,7 +137,14 @@ fn cause_of(trials: &Trials<'_>, now: &Assessment, plan: &Plan<'_>, (subject, fi
         let ended = entries.find(|entry| reverses && is_gone(&entry.subject, &entry.finding));
         if let Some(cause) = plan.steps[0].1.causes.first().or(ended.map(|entry| &entry.finding)) {
             others.retain(|other| !cause.has_cause_of(other));
-            others.push(std::mem::replace(&mut finding, cause.clone()));
+            let replaced = std::mem::replace(&mut finding, cause.clone());
+            let is_effect = replaced.faults.is_empty() && !finding.faults.is_empty() && is_gone(subject, &replaced);
+            if is_effect && replaced.lead.is_none() && finding.lead.is_none() {
+                // It says why the fault does harm, as when no other node has room.
+                finding = finding.after(replaced.summary()).lines(replaced.evidence);
+            } else {
+                others.push(replaced);
+            }
         }
     }
     for other in others.iter_mut().filter(|other| other.faults.is_empty() && !now.has("", other)) {
