@@ -21,6 +21,7 @@ mod fix;
 mod handlers;
 mod images;
 mod labels;
+mod leader;
 mod measure;
 mod ports;
 mod proxies;

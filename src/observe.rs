@@ -17,6 +17,7 @@ mod load_summary;
 pub(crate) mod log_errors;
 pub mod look;
 mod nearest;
+pub(crate) mod needs;
 mod object;
 pub(crate) mod queue;
 pub mod reach;
@@ -45,7 +46,7 @@ pub(crate) use fields::{LIVE, RELEASE, REQUESTS, USAGE};
 pub use nearest::nearest;
 pub use object::{FieldValue, ObjectList, ObjectRef};
 pub use usage::Usage;
-pub(crate) use why::diagnosis::{assessment, host_variable};
+pub(crate) use why::diagnosis::assessment;
 pub use world::WorldView;
 
 /// A shared immutable string.

@@ -13,12 +13,13 @@ use super::untested::{self, Reason, Untested};
 use super::{cause, diagnoses, proxies, traffic};
 use crate::engine::Duration;
 use crate::i18n::t;
-use crate::observe::{View, WorldView};
+use crate::observe::{View, WorldView, needs};
 use crate::session::Session;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::image::tag;
 use crate::swarm::proxy::Proxy;
 use crate::swarm::requests::programs::Url;
+use crate::swarm::world::World;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The stack must be stable throughout the second half of one of these periods.
@@ -61,6 +62,8 @@ pub(super) struct Baseline {
     /// The services that do not converge, each with the cause if its containers show one.
     pub failed: BTreeMap<String, Option<String>>,
     pub leader: String,
+    /// The CPUs and the memory of the leader.
+    pub leader_capacity: [i64; 2],
     pub profiles: Vec<Profile>,
     pub assumptions: Vec<String>,
     /// What is wrong even without faults.
@@ -121,6 +124,7 @@ impl Baseline {
             findings.extend(ports::closed_port(stack, service, container));
             findings.extend(proxies::missing_certificate(service, container, session.world()));
             findings.extend(old_api_client(&session, service, container));
+            findings.extend(proxies::unread_labels(stack, service, container));
             let has_guessed_ports = ports::are_guessed(container) || images::borrows_ports(service, &stack.services);
             if has_guessed_ports && cluster.catalogue.contents(&service.image).stated_ports.is_none() {
                 guessed.insert(name.clone());
@@ -134,6 +138,7 @@ impl Baseline {
             let service = Service {
                 forwards: !container.proxy_routes().is_empty() || container.runtime.database.is_some(),
                 needs: called_services(stack, service, container),
+                configured: configured_services(stack, service, session.world()),
                 port: ports::overlay_port(service, container),
                 speaks_http: container.contents.speaks_http(),
                 runs_server: container.program.own,
@@ -149,6 +154,8 @@ impl Baseline {
             });
         }
         let leader = WorldView(session.world()).raft().leader.to_string();
+        let node = session.world().swarm_leader().map(|(host, _)| &session.world().host(host).description);
+        let leader_capacity = node.map_or([0; 2], |node| [node.nano_cpus, node.memory_bytes]);
         let (is_deployed, results) = (measurement.error.is_none(), measurement.services);
         let untested = BTreeSet::new();
         let mut baseline = Self {
@@ -156,6 +163,7 @@ impl Baseline {
             is_deployed,
             failed,
             leader,
+            leader_capacity,
             profiles,
             assumptions,
             findings,
@@ -280,6 +288,16 @@ fn called_services(stack: &Stack, caller: &Service, container: &Container) -> BT
     let called =
         stack.services.iter().filter(|it| it.name != caller.name && hosts.iter().any(|host| it.is_called(host)));
     called.map(|service| service.name.clone()).collect()
+}
+
+/// The other services of the stack that a service's own variables ask for.
+fn configured_services(stack: &Stack, caller: &Service, world: &World) -> BTreeSet<String> {
+    let Some((_, leader)) = world.swarm_leader() else { return BTreeSet::new() };
+    let deployed = leader.state.services.values().filter(|own| **own.name() == *caller.spec.name);
+    let needs = deployed.flat_map(|own| needs::of(world, &leader.state, own));
+    let peers = needs.filter(|need| need.is_reachable && !need.is_unsure).filter_map(|need| need.peer);
+    let known = peers.filter_map(|peer| stack.services.iter().find(|it| *it.spec.name == **peer.name()));
+    known.map(|service| service.name.clone()).collect()
 }
 
 /// Whether a service that could run on a manager runs on a worker, which the real swarm may not have.

@@ -29,7 +29,12 @@ pub(super) fn add(baseline: &mut Baseline, stack: &Stack, world: &World) {
             }
         } else if counts(baseline, service, &cause) && baseline.findings.iter().all(|it| !it.message.contains(sentence))
         {
-            let advice = cause.advice.map(|advice| redacted(advice, &stack.services));
+            let mut advice = cause.advice.map(|advice| redacted(advice, &stack.services));
+            if cause.summary.to_string().contains(UNKNOWN_HOST)
+                && let Some(advice) = &mut advice
+            {
+                advice.push_str(" If it starts with the name under which you deploy the stack, give that with --name.");
+            }
             record(baseline, service, sentence, cause.id, advice);
         }
     }

@@ -3,6 +3,7 @@
 use super::baseline::{Baseline, Profile, SEED};
 use super::clients::addresses;
 use super::cluster::{Cluster, quoted};
+use super::leader::{self, Staging};
 use super::measure::{Measurement, ServiceResult};
 use super::routes::{PROXY_DISCOVERY, Route};
 use super::run::Deployment;
@@ -23,6 +24,8 @@ const CLIENT_START: Duration = Duration::from_secs(8);
 const WARM_UP: Duration = Duration::from_secs(8);
 /// Enough for an election, followed by the new leader's longer heartbeat timeout.
 const DETECTION: Duration = Duration::from_secs(75);
+/// How long before the traffic the scheduler gets its usual settings back.
+const STAGING_END: Duration = Duration::from_secs(5);
 const QUORUM_OUTAGE: Duration = Duration::from_secs(60);
 const ENGINE_OUTAGE: Duration = Duration::from_secs(3);
 /// How long Swarm waits for an old task to stop before it starts the new one anyway (swarmkit's `TaskTimeout`).
@@ -295,7 +298,13 @@ fn entry_hosts(cluster: &Cluster) -> Vec<&str> {
 
 impl<'a> Setup<'a> {
     /// The first stack is deployed, and has until `settled` to start. The services of `profiles` will get traffic.
-    fn new(stacks: &[&Stack], cluster: &'a Cluster, settled: Duration, profiles: &[Profile]) -> Result<Self, String> {
+    fn new(
+        stacks: &[&Stack],
+        cluster: &'a Cluster,
+        settled: Duration,
+        profiles: &[Profile],
+        staging: &Staging,
+    ) -> Result<Self, String> {
         let step = |name: &str, at, host: &str, commands| Step { name: name.into(), at, host: host.into(), commands };
         let manager = cluster.managers()[0];
         let files = || stacks.iter().flat_map(|stack| &stack.files);
@@ -310,7 +319,11 @@ impl<'a> Setup<'a> {
         }
         let prerequisites: BTreeSet<String> = stacks.iter().flat_map(|it| it.prerequisites.clone()).collect();
         let commands: Vec<_> = prerequisites.into_iter().chain([stacks[0].deploy_command.clone()]).collect();
-        head += &step("deploy", Duration::ZERO, manager, commands.join(" &&\n")).to_toml(true);
+        let lines = [&staging.before[..], &[commands.join(" &&\n")]].concat();
+        head += &step("deploy", Duration::ZERO, manager, lines.join("\n")).to_toml(true);
+        if !staging.after.is_empty() {
+            head += &step("usual-placement", settled - STAGING_END, manager, staging.after.join("\n")).to_toml(true);
+        }
 
         let network = |stream: &traffic::Stream| match &stream.route {
             Route::Overlay { network, .. } => Some(format!(" --network {}", shell_word(network))),
@@ -446,7 +459,7 @@ fn settled(baseline: &Baseline) -> Duration {
 }
 
 pub(super) fn deploy(stack: &Stack, cluster: &Cluster, period: Duration) -> Result<Experiment, String> {
-    let setup = Setup::new(&[stack], cluster, period, &[])?;
+    let setup = Setup::new(&[stack], cluster, period, &[], &Staging::default())?;
     let servers = stack.services.iter().filter(|service| !service.is_job());
     let tables: String = servers.map(|service| expect_running(service, period)).collect();
     Ok(setup.finish(Kind::Deploy, None, stack.services.clone(), &tables, period))
@@ -464,7 +477,7 @@ pub(super) fn change(
     for profile in &mut profiles {
         profile.service.send_traffic(&traffic::rank_for_change(&profile.checks, &old_checks));
     }
-    let setup = Setup::new(&[old, stack], cluster, settled(before), &profiles)?;
+    let setup = Setup::new(&[old, stack], cluster, settled(before), &profiles, &Staging::default())?;
     let window = window(baseline, Kind::Change).max(window(before, Kind::Change));
     let labelling: String = labels::new_pins(stack, old, cluster).iter().map(|pin| pin.commands(cluster)).collect();
     Ok(setup.experiment(Kind::Change, &[], labelling + &stack.deploy_command, &profiles, window))
@@ -476,16 +489,16 @@ pub(super) fn all(
     cluster: &Cluster,
     baseline: &Baseline,
 ) -> Result<(Vec<Experiment>, Option<Experiment>), String> {
-    let setup = Setup::new(&[stack], cluster, settled(baseline), &baseline.profiles)?;
-    let mut experiments = Vec::new();
+    let setup = Setup::new(&[stack], cluster, settled(baseline), &baseline.profiles, &Staging::default())?;
+    let managers = cluster.managers();
+    let mut experiments = if managers.len() >= 3 { leader_losses(stack, cluster, baseline)? } else { Vec::new() };
     let mut add = |kind: Kind, affected: &[&str], commands: String| {
         experiments.push(setup.experiment(kind, affected, commands, &baseline.profiles, window(baseline, kind)));
     };
-    let managers = cluster.managers();
     let hosts = || cluster.hosts.iter().map(|host| host.name.as_str());
     // With fewer than three managers, the loss of one is the loss of quorum.
-    for host in hosts().filter(|host| managers.len() >= 3 || !managers.contains(host)) {
-        add(if host == baseline.leader { Kind::LeaderLoss } else { Kind::NodeLoss }, &[host], format!("kill {host}"));
+    for host in hosts().filter(|host| *host != baseline.leader && (managers.len() >= 3 || !managers.contains(host))) {
+        add(Kind::NodeLoss, &[host], format!("kill {host}"));
     }
     for host in hosts().filter(|_| cluster.hosts.len() > 1) {
         add(Kind::Drain, &[host], format!("docker node update --availability drain {host}"));
@@ -518,6 +531,23 @@ pub(super) fn all(
     experiments.extend(services.iter().map(|service| broken_update(&setup, baseline, service, &services)));
     let tour = (services.len() > 1).then(|| broken_updates_in_turn(&setup, baseline, &services));
     Ok((experiments, tour))
+}
+
+/// `leader-loss`, and a numbered one for each further group of services that the leader has no room for.
+fn leader_losses(stack: &Stack, cluster: &Cluster, baseline: &Baseline) -> Result<Vec<Experiment>, String> {
+    let kind = Kind::LeaderLoss;
+    let leader = baseline.leader.as_str();
+    let mut experiments = Vec::new();
+    for (number, staging) in (1..).zip(leader::stagings(cluster, baseline)) {
+        let setup = Setup::new(&[stack], cluster, settled(baseline), &baseline.profiles, &staging)?;
+        let mut experiment =
+            setup.experiment(kind, &[leader], format!("kill {leader}"), &baseline.profiles, window(baseline, kind));
+        if number > 1 {
+            experiment.rename(format!("{}-{number}", kind.name()));
+        }
+        experiments.push(experiment);
+    }
+    Ok(experiments)
 }
 
 fn update_command(service: &Service, flags: &str) -> String {

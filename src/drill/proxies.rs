@@ -6,7 +6,7 @@ use super::data::last_name;
 use super::findings::Finding;
 use super::routes::running_container;
 use super::source::Source;
-use super::stack::{Loader, Service, may_hold_key, simulated_path};
+use super::stack::{Loader, Service, Stack, may_hold_key, simulated_path};
 use super::stand_in::Part;
 use super::untested::{Reason, Untested};
 use crate::docker::compose::{Project, absolute};
@@ -89,11 +89,20 @@ impl Proxy {
     }
 }
 
+/// The sources of a service's mounts, as they are written.
+fn written_sources<'s>(source: &'s Source, service: &str) -> impl Iterator<Item = &'s str> + use<'s> {
+    let mounts = source.settings(service, "volumes").into_iter().filter_map(Value::as_array).flatten();
+    mounts.filter_map(|mount| mount.as_str().or(mount["source"].as_str())?.split(':').next())
+}
+
+/// Those that lie in or near the folder from which the stack is deployed.
+pub(super) fn relative_sources<'s>(source: &'s Source, service: &str) -> impl Iterator<Item = &'s str> + use<'s> {
+    written_sources(source, service).filter(|text| [".", "$PWD", "${PWD}"].iter().any(|start| text.starts_with(start)))
+}
+
 /// Whether the source of a bind mount belongs to the project. An absolute path means a file of the nodes.
 fn is_relative(source: &Source, service: &str, path: &str) -> bool {
-    let mounts = source.settings(service, "volumes").into_iter().filter_map(Value::as_array).flatten();
-    let mut written = mounts.filter_map(|mount| mount.as_str().or(mount["source"].as_str())?.split(':').next());
-    written.any(|text| {
+    written_sources(source, service).any(|text| {
         let starts_with_variable = text.starts_with('$') && source.directory != "/";
         (starts_with_variable && is_within(path, &source.directory))
             || (!text.starts_with('/') && absolute(&source.directory, text) == path)
@@ -224,6 +233,27 @@ pub(super) fn missing_certificate(service: &Service, container: &Container, worl
         Finding::new("not-serving", service, message)
             .with_hint("secrets", "mount that file, or correct its path".into()),
     )
+}
+
+/// A Traefik has the Docker provider in place of the Swarm provider, and so ignores the routers in `deploy.labels`.
+/// Without a file provider, its requests already show that.
+pub(super) fn unread_labels(stack: &Stack, service: &Service, container: &Container) -> Option<Finding> {
+    let proxy = container.proxy().filter(|proxy| proxy.has_other_provider("file") && proxy.watches_containers())?;
+    let has_router =
+        |labels: &BTreeMap<String, String>| labels.keys().any(|key| key.starts_with("traefik.http.routers."));
+    let unread = stack.services.iter().find(|it| {
+        it.clients.has_proxy_labels
+            && has_router(&it.spec.labels)
+            && !has_router(&it.spec.task_template.container_spec.labels)
+    });
+    if !proxy.lacks_swarm_provider() {
+        return None;
+    }
+    let name = &unread?.name;
+    let message = format!(
+        "is misconfigured: Traefik's Swarm provider is not enabled, so it does not read the `deploy.labels` of {name}"
+    );
+    Some(Finding::new("misconfigured", service, message).with_hint("command", "enable the Swarm provider".into()))
 }
 
 /// What to add to `known` if a service is, or may be, a proxy with routes that got no requests.

@@ -2,9 +2,8 @@
 
 use super::extension;
 use super::source::File;
-use crate::observe::host_variable;
+use crate::observe::needs::{host_variable, is_service_name};
 use crate::swarm::daemon::image::record::{is_database_choice, is_database_variable, scheme_and_address};
-use crate::swarm::world::is_host_name;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A variable whose name contains one of these is replaced whatever its value.
@@ -68,8 +67,7 @@ impl Redactor {
             return redacted;
         }
         let prefix = if scheme.is_empty() { String::new() } else { format!("{scheme}://") };
-        let is_internal =
-            is_host_name(host) && !host.contains('.') && !LOCAL_HOSTS.contains(&host) && !host.contains("value-");
+        let is_internal = is_service_name(host) && !LOCAL_HOSTS.contains(&host) && !host.contains("value-");
         if self.service_names.contains(host) {
             format!("{prefix}{address}/{redacted}")
         } else if marks_unknown && is_internal && self.service_names.iter().all(|own| !own.eq_ignore_ascii_case(host)) {

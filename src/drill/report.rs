@@ -397,7 +397,7 @@ impl<'a> Report<'a> {
         format!(
             "{} with {counts}{ignored}.{}",
             if self.passed() { "Passed" } else { "Failed" },
-            self.untested_summary()
+            if self.drill.untested.is_empty() { "" } else { " Parts of the stack went untested." }
         )
     }
 

@@ -222,6 +222,10 @@ impl Case<'_> {
         match self.route.result() {
             RouteResult::Served => Verdict::Served,
             RouteResult::External(external) => Verdict::Untested(match external {
+                // Without a container of the stack behind it, a port label would not help.
+                External::Backend if self.backends.is_empty() && self.relies_on_provider("file") => {
+                    Reason::Configuration
+                }
                 External::Backend if self.relies_on_provider("docker") => Reason::DockerProvider,
                 External::Backend if self.relies_on_provider("file") => Reason::Configuration,
                 External::Name | External::Backend => Reason::ExternalBackend,

@@ -25,16 +25,6 @@ pub(super) enum Reason {
 }
 
 impl Reason {
-    /// Precedes the names of the services in the verdict.
-    pub fn subject(self) -> &'static str {
-        match self {
-            Self::NoProxy | Self::ProxyDown => "the routing to",
-            Self::NoReplicas | Self::UnknownPorts => "ports of",
-            Self::UnknownFolder => "the data folder of",
-            _ => "routes of",
-        }
-    }
-
     pub fn is_about_routes(self) -> bool {
         self < Self::NoProxy
     }

@@ -148,6 +148,8 @@ pub(crate) struct Rules {
     pub firewall_is_configuration: bool,
     /// Of the nodes to which a user's policy gives the same score, the one with the fewest tasks wins.
     pub equal_scores_spread: bool,
+    /// An image `REGISTRY/.../library/NAME` is the official image `NAME`.
+    pub mirrors_are_recognised: bool,
 }
 
 impl Default for Rules {
@@ -226,6 +228,7 @@ impl Rules {
         quorum_follows_connections: true,
         firewall_is_configuration: true,
         equal_scores_spread: true,
+        mirrors_are_recognised: true,
     };
 
     pub(crate) const MODEL_1_10: Self = Self {
@@ -237,6 +240,7 @@ impl Rules {
         quorum_follows_connections: false,
         firewall_is_configuration: false,
         equal_scores_spread: false,
+        mirrors_are_recognised: false,
         ..Self::CURRENT
     };
 

@@ -353,6 +353,7 @@ impl World {
         self.env.net.ignore_round_trips(!rules.timeouts_include_round_trip);
         self.env.net.merge_port_rules(!rules.firewall_is_configuration);
         self.env.apply_tie_rule();
+        Arc::make_mut(&mut self.env.catalogue).ignores_mirrors = !rules.mirrors_are_recognised;
         if !rules.links_follow_tcp {
             self.env.net.use_earlier_model(rules.total_loss_disconnects);
         } else if self.env.net.has_earlier_model() {

@@ -3,6 +3,7 @@
 use super::Report;
 use super::text::{MAX_LIST_CHARS, some_of};
 use crate::drill::fix::is_eligible;
+use crate::drill::proxies::relative_sources;
 use crate::drill::service::Service;
 use crate::drill::{findings, labels};
 use crate::swarm::daemon::image::facts::tags::has_no_registry;
@@ -42,7 +43,7 @@ impl Report<'_> {
             self.movable_host_ports(),
             self.unsimulated_calls(),
             listing("Not checked: the passwords in the calls of", callers.map(|it| &it.name), ""),
-            self.local_images(),
+            self.local_files(),
         ];
         let ignores = listing("Ignored, but not found:", unused, "");
         notes.into_iter().chain(self.guessed_data()).chain([ignores]).flatten().collect()
@@ -51,21 +52,6 @@ impl Report<'_> {
     /// The lines below the verdict: the caveats, and what JSON has under `not_tested`.
     pub(super) fn remarks(&self) -> Vec<String> {
         self.untested_notes().into_iter().chain(self.caveats()).collect()
-    }
-
-    /// The sentence that follows the verdict, with a space before it. It is empty if everything was tested.
-    pub(super) fn untested_summary(&self) -> String {
-        let all = Vec::from_iter(&self.drill.untested);
-        let mut parts = Vec::new();
-        for group in all.chunk_by(|a, b| a.reason.subject() == b.reason.subject()) {
-            let names: BTreeSet<&str> = group.iter().map(|it| it.service.as_str()).collect();
-            parts.push(format!(
-                "{} {}",
-                group[0].reason.subject(),
-                some_of(&Vec::from_iter(names), MAX_LIST_CHARS / 2)
-            ));
-        }
-        if parts.is_empty() { String::new() } else { format!(" Not tested: {}.", parts.join("; ")) }
     }
 
     pub(super) fn untested_notes(&self) -> Vec<String> {
@@ -79,14 +65,13 @@ impl Report<'_> {
         notes
     }
 
-    /// The code of an unknown application does not run, so it serves here while its database is down.
+    /// The code of an unknown application does not run, so it serves here while its database is down. These are the
+    /// calls that are too uncertain for the grid to assume.
     fn unsimulated_calls(&self) -> Option<String> {
         let services = &self.drill.stack.services;
         let mut calls = Vec::new();
-        for caller in services.iter().filter(|it| it.runs_server && !it.role.exclusive && it.backends.is_empty()) {
-            let stores = services
-                .iter()
-                .filter(|it| it.role.exclusive && caller.may_use(it) && !caller.needs.contains(&it.name));
+        for caller in services {
+            let stores = services.iter().filter(|it| caller.may_call_unseen(it) && !caller.is_taken_to_need(it));
             calls.extend(stores.map(|store| format!("{} to {}", caller.name, store.name)));
         }
         listing("Not simulated: calls from", calls, " A real caller may fail whenever its data store is down.")
@@ -115,16 +100,25 @@ impl Report<'_> {
         )
     }
 
-    fn local_images(&self) -> Option<String> {
+    /// The images and the bind sources that a real swarm has only on the node where they were made.
+    fn local_files(&self) -> Option<String> {
         let cluster = &self.drill.cluster;
+        let stack = &self.drill.stack;
         if cluster.hosts.len() == 1 {
             return None;
         }
-        let images =
-            self.drill.stack.services.iter().filter(|it| !self.drill.failed.contains_key(&it.name)).map(|it| &it.image);
-        let local: BTreeSet<&String> = images.filter(|image| has_no_registry(image, &cluster.catalogue)).collect();
-        let advice = " Nodes cannot pull your own image by such a name: push it to a registry, or build it on each.";
-        listing("Taken to be present on every node:", local, advice)
+        let services = stack.services.iter().filter(|it| !self.drill.failed.contains_key(&it.name));
+        let images = services.clone().map(|it| it.image.as_str());
+        let images: BTreeSet<&str> = images.filter(|image| has_no_registry(image, &cluster.catalogue)).collect();
+        let binds: BTreeSet<&str> = services.flat_map(|it| relative_sources(&stack.source, &it.name)).collect();
+        let mut advice = String::new();
+        if !images.is_empty() {
+            advice += " Nodes cannot pull your own image by such a name: push it to a registry, or build it on each.";
+        }
+        if !binds.is_empty() {
+            advice += " Swarm does not copy a bind source to other nodes.";
+        }
+        listing("Taken to be present on every node:", images.into_iter().chain(binds), &advice)
     }
 
     fn guessed_cluster(&self) -> Option<String> {

@@ -58,7 +58,7 @@ impl Report<'_> {
             .follow_ups
             .iter()
             .map(|(it, fix)| json!({ "id": it.id, "service": it.service, "yaml": fix.to_yaml() }));
-        json!({
+        let mut json = json!({
             "stack": self.drill.stack.name,
             "passed": self.passed(),
             "runs": self.runs,
@@ -76,7 +76,9 @@ impl Report<'_> {
             "not_tested": self.drill.untested.iter().map(untested_json).collect::<Value>(),
             "caveats": self.caveats(),
             "results": self.results_json(),
-        })
+        });
+        crate::scenario::sweep::Origin::current().add_to(&mut json);
+        json
     }
 
     /// A test case for each finding, and for each service without any. Findings that do not fail are skipped cases.

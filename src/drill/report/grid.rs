@@ -148,10 +148,34 @@ impl Report<'_> {
         own.flat_map(|(_, outcomes)| outcomes).filter(move |it| it.service == service || it.service.is_empty())
     }
 
-    /// The worst that its clients got. Among equals, its own failure counts.
-    fn availability<'r>(&'r self, service: &'r str, column: Column) -> Option<&'r Outcome> {
-        let outcomes = self.outcomes(service, column).filter(|it| it.effect.is_about_clients());
-        outcomes.max_by_key(|it| (GridTone::of(it.effect), it.effect, it.cause.is_none()))
+    /// The outages of the databases that a service is taken to need, as outcomes of that service.
+    fn assumed_outcomes(&self, service: &str, column: Column) -> Vec<Outcome> {
+        let services = &self.drill.stack.services;
+        let Some(caller) = services.iter().find(|it| it.name == service) else { return Vec::new() };
+        let mut assumed = Vec::new();
+        for store in services.iter().filter(|store| caller.is_taken_to_need(store)) {
+            for outcome in self.outcomes(&store.name, column).filter(|it| it.service == store.name) {
+                let effect = match outcome.effect {
+                    Effect::Clients(Harm::Down(_) | Harm::StaysDown) => outcome.effect,
+                    Effect::DoesNotStart => Effect::Clients(Harm::StaysDown),
+                    _ => continue,
+                };
+                assumed.push(Outcome {
+                    effect,
+                    cause: Some(store.name.clone()),
+                    service: service.into(),
+                    is_assumed: true,
+                });
+            }
+        }
+        assumed
+    }
+
+    /// The worst that its clients got. Among equals, its own failure counts, and then one that was measured.
+    fn availability(&self, service: &str, column: Column) -> Option<Outcome> {
+        let measured = self.outcomes(service, column).filter(|it| it.effect.is_about_clients()).cloned();
+        let outcomes = measured.chain(self.assumed_outcomes(service, column));
+        outcomes.max_by_key(|it| (GridTone::of(it.effect), it.effect, it.cause.is_none(), !it.is_assumed))
     }
 
     /// Whether the user has left out some experiments of a column.
@@ -163,10 +187,14 @@ impl Report<'_> {
     /// Whether a service was down only in a drain, and its node may never have lost power. That takes longer to notice.
     fn was_only_drained(&self, outcome: &Outcome, column: Column) -> bool {
         let power_cuts = [Kind::NodeLoss, Kind::LeaderLoss].iter().filter_map(|kind| self.results.by_kind.get(kind));
+        let measured = match &outcome.cause {
+            Some(cause) if outcome.is_assumed => cause,
+            _ => &outcome.service,
+        };
         column == Column::NodeLost
             && (self.drill.cluster.managers().len() < 3 || self.is_partial(column))
             && outcome.effect.outage().is_some()
-            && !power_cuts.flatten().any(|it| it.service == outcome.service && it.effect.outage().is_some())
+            && !power_cuts.flatten().any(|it| it.service == *measured && it.effect.outage().is_some())
     }
 
     fn outage_text(&self, outcome: &Outcome, column: Column) -> Option<String> {
@@ -190,6 +218,7 @@ impl Report<'_> {
 
     fn cell(&self, service: &str, column: Column) -> GridCell {
         let clients = self.availability(service, column);
+        let clients = clients.as_ref();
         let others = self.outcomes(service, column).map(|it| it.effect).filter(|it| !it.is_about_clients());
         // A note repeats what is wrong without any disruption, so that displaces nothing in a narrow cell.
         let (permanent, caused): (BTreeSet<_>, BTreeSet<_>) =
@@ -264,8 +293,13 @@ impl Report<'_> {
         for (service, _) in rows {
             shown.extend(columns.iter().filter_map(|column| Some((self.availability(service, *column)?, *column))));
         }
-        let causes = shown.iter().filter_map(|(outcome, _)| outcome.cause.as_deref());
-        let mut notes = Vec::from_iter(listed(causes).map(|names| format!("{INDUCED} Due to {names}.")));
+        let (assumed, measured): (Vec<&Outcome>, Vec<_>) = shown.iter().map(|(it, _)| it).partition(|it| it.is_assumed);
+        let causes = listed(measured.iter().filter_map(|outcome| outcome.cause.as_deref()));
+        let mut notes = Vec::from_iter(causes.map(|names| format!("{INDUCED} Due to {names}.")));
+        let callers = listed(assumed.iter().map(|outcome| outcome.service.as_str()));
+        if let Some((callers, stores)) = callers.zip(listed(assumed.iter().filter_map(|it| it.cause.as_deref()))) {
+            notes.push(format!("{INDUCED} Assumed, and not simulated: {callers} cannot serve without {stores}."));
+        }
         let lines = Vec::from_iter(rows.iter().flat_map(|(_, cells)| cells).flat_map(|cell| &cell.lines));
         for (term, note) in [
             (Effect::DataLeftBehind.words(), "Stranded data stays in a volume that the new task lacks."),

@@ -87,17 +87,20 @@ impl Effect {
     }
 }
 
+#[derive(Clone)]
 pub(super) struct Outcome {
     pub effect: Effect,
     /// The other service that is responsible.
     pub cause: Option<String>,
     /// Empty for the whole stack.
     pub service: String,
+    /// It was measured for the cause, which the service is taken to need. Only the grid has such outcomes.
+    pub is_assumed: bool,
 }
 
 impl Outcome {
     fn own(service: &str, effect: Effect) -> Self {
-        Self { effect, cause: None, service: service.to_owned() }
+        Self { effect, cause: None, service: service.to_owned(), is_assumed: false }
     }
 
     fn covers(&self, other: &Self) -> bool {

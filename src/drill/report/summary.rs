@@ -178,7 +178,7 @@ impl Report<'_> {
             let others = if has_patch { ", and add --patch FILE for other fixes" } else { "" };
             format!("follow the advice {place} for {subject}{others}")
         } else if self.drill.untested.iter().any(|it| it.reason.remedy().is_some()) {
-            "supply what was not tested, as the top of this report describes".into()
+            "supply what was not tested, as described above".into()
         } else if self.drill.previous.is_some() {
             "run the drill without --from, to rehearse failures too".into()
         } else if self.experiments.len() < self.drill.planned.len() {

@@ -283,7 +283,7 @@ impl Report<'_> {
 
     /// Scripts read the verdict from the first line, so that is not wrapped.
     fn opening_lines(&self) -> Vec<String> {
-        [vec![self.verdict()], self.wrapped([self.scope()]), self.wrapped(self.remarks())].concat()
+        [vec![self.verdict()], self.wrapped([self.scope()]), self.wrapped(self.caveats())].concat()
     }
 
     /// What the patch brings to light.
@@ -337,6 +337,7 @@ impl Report<'_> {
         if self.passed() && !ranked.is_empty() {
             footer.push("--fail-on data,outage would fail this drill.".into());
         }
+        footer.extend(self.untested_notes());
         let assumptions = counted(self.merged_assumptions().len(), "assumption");
         footer.push(format!("--verbose shows every finding, fix and experiment, and {assumptions}."));
         let footer = [self.wrapped(footer), vec![String::new()], self.summary_lines(true)].concat();
@@ -400,6 +401,9 @@ impl Report<'_> {
             section(&title, aligned(&cells).lines().map(String::from).collect());
         }
         section("Assumptions", self.merged_assumptions().iter().map(|assumption| format!("- {assumption}")).collect());
+        if !self.drill.untested.is_empty() {
+            text += &(self.paragraphs(self.untested_notes()) + "\n");
+        }
         text + &join(self.summary_lines(false))
     }
 }

@@ -62,7 +62,6 @@ mod verdict;
 
 pub(crate) use answer::{evidence_only, without_repair};
 pub(crate) use context::Command;
-pub(crate) use names::host_variable;
 pub(crate) use trial::{Abort, Sandbox};
 
 use super::subject::Subject;

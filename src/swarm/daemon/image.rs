@@ -198,6 +198,8 @@ pub struct Catalogue {
     stated_stops: BTreeSet<String>,
     /// Every container stays in the state of starting. Only a negative control sets it.
     pub(crate) never_starts: bool,
+    /// The opposite of [`Rules::mirrors_are_recognised`].
+    pub(crate) ignores_mirrors: bool,
 }
 
 /// Key of the fallback entry for undescribed, unofficial images. Not a valid image name.
@@ -208,6 +210,11 @@ impl Catalogue {
     pub fn close(&mut self) {
         // Docker Hub reports an unknown repository as requiring a login.
         self.add(FALLBACK_KEY, ImageBehaviour { needs_login: true, ..ImageBehaviour::default() });
+    }
+
+    /// The [name](catalogue_name) under which it looks up an image from any registry.
+    pub(crate) fn name_of<'r>(&self, reference: &'r str) -> &'r str {
+        if self.ignores_mirrors { familiar(without_registry(reference)) } else { catalogue_name(reference) }
     }
 
     /// Whether [`Self::close`] has been called.
@@ -245,7 +252,7 @@ impl Catalogue {
         let tag = &tagged[repository.len() + 1..];
         let variant = |word: &str| tag.contains(word).then(|| self.images.get(&format!("{repository}:{word}")))?;
         let described = variant("fpm").or_else(|| variant("alpine")).or_else(|| self.images.get(repository));
-        let unqualified = without_registry(name);
+        let unqualified = self.name_of(name);
         if described.is_none() && unqualified != name && self.has(unqualified) {
             // A copy in a private registry runs like the original, but does not inherit its availability.
             let (official, missing, needs_login) = (false, false, false);
@@ -319,7 +326,7 @@ impl Catalogue {
         if self.contents.is_empty() {
             return None;
         }
-        [familiar(reference), familiar(without_registry(reference))].map(repository).into_iter().find_map(|name| {
+        [familiar(reference), self.name_of(reference)].map(repository).into_iter().find_map(|name| {
             self.contents.get(&format!("{name}:{}", tag(reference))).or_else(|| self.contents.get(name))
         })
     }
@@ -364,10 +371,10 @@ impl Catalogue {
 
     /// What is inside an image in the model that has these rules.
     fn contents_under(&self, reference: &str, rules: Rules) -> Arc<Contents> {
-        let names = [familiar(reference), familiar(without_registry(reference))];
+        let names = [familiar(reference), self.name_of(reference)];
         let built_in = || {
             let entry = names.into_iter().find_map(|name| self.described(name));
-            Contents::built_in(reference, entry.is_none_or(|entry| !entry.official), rules)
+            Contents::built_in(self.name_of(reference), entry.is_none_or(|entry| !entry.official), rules)
         };
         match self.described_contents(reference) {
             Some([written, _]) if written.has_only_traits() => Arc::new(built_in().with_traits(&written.server)),
@@ -434,6 +441,16 @@ pub fn without_registry(reference: &str) -> &str {
     match reference.bytes().position(|byte| byte == b'/') {
         Some(slash) if is_domain(&reference[..slash]) => &reference[slash + 1..],
         _ => reference,
+    }
+}
+
+/// An image's name in the catalogue, with its tag and digest, whichever registry it comes from. A mirror has Docker's
+/// official images as `.../library/NAME`.
+pub(crate) fn catalogue_name(reference: &str) -> &str {
+    let path = without_registry(reference);
+    match path.rsplit_once('/') {
+        Some((folder, name)) if folder == "library" || folder.ends_with("/library") => name,
+        _ => path,
     }
 }
 
@@ -511,5 +528,14 @@ mod tests {
         );
         assert_eq!((availability("ap:1"), availability("shop/we:1.0")), ((true, false), (true, false)));
         assert!(availability("shop/web:1.1").1, "the registry knows the repository, and no such tag");
+    }
+
+    #[test]
+    fn only_a_folder_named_library_holds_official_images() {
+        for reference in ["redis:7", "docker.io/library/redis:7", "hub.example.com:5000/docker/library/redis:7"] {
+            assert_eq!(catalogue_name(reference), "redis:7");
+        }
+        assert_eq!(catalogue_name("hub.example.com/mylibrary/redis:7"), "mylibrary/redis:7");
+        assert_eq!(catalogue_name("hub.example.com/library/team/redis"), "library/team/redis");
     }
 }

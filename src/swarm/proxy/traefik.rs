@@ -67,6 +67,11 @@ impl Proxy {
         matches!(&self.kind, Kind::Traefik(traefik) if traefik.settings.docker.is_some())
     }
 
+    /// Whether it is a Traefik that does not read the labels of services.
+    pub(crate) fn lacks_swarm_provider(&self) -> bool {
+        matches!(&self.kind, Kind::Traefik(traefik) if traefik.settings.swarm.is_none())
+    }
+
     /// Whether every router that the local tasks give it is modelled. Those of a custom default rule are not.
     pub fn knows_routers_of_tasks(&self) -> bool {
         let Kind::Traefik(Traefik { settings, .. }) = &self.kind else { return false };

@@ -4,6 +4,7 @@ mod changes;
 mod data;
 mod errors;
 mod facts;
+mod gates;
 mod grid;
 mod images;
 mod pins;
@@ -32,7 +33,7 @@ pub fn prepare(files: &[(&str, &str)]) -> Drill {
     prepare_on((1, 2), files)
 }
 
-fn prepare_on((managers, workers): (usize, usize), files: &[(&str, &str)]) -> Drill {
+pub fn prepare_on((managers, workers): (usize, usize), files: &[(&str, &str)]) -> Drill {
     let has = |name: &str| files.iter().any(|(file, _)| *file == name).then(|| name.to_owned());
     let mut options = Options::default();
     (options.name, options.directory, options.files) = ("app".into(), "/project".into(), vec!["stack.yml".into()]);

@@ -5,6 +5,7 @@ use super::finding::Finding;
 use super::{dependency, eviction, image, names, placement, ports, proxy, replicas, request, stack, storage, update};
 use crate::engine::Duration;
 use crate::i18n::t;
+use crate::observe::needs;
 use crate::swarm::daemon::engine::ContainerState;
 use crate::swarm::object::{Mode, Node, Service, Task, TaskState};
 
@@ -58,7 +59,7 @@ pub(super) fn without_tasks(cx: &Context<'_>, service: &Service) -> Option<Findi
         Mode::Replicated { replicas: 0 } => {
             let command = cx.manager(&format!("docker service scale -d {}=1", service.name()));
             let cause = t!(cause_scaled_to_zero, service = service.name());
-            if names::has_configured_client(cx.state?, service) {
+            if needs::has_client(cx.world, cx.state?, service) {
                 return Some(Finding::warning(cause).run(command));
             }
             Some(Finding::note(cause).run(command).setting(cx.inspect(service)))

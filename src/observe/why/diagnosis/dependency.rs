@@ -6,11 +6,12 @@ use super::finding::{Finding, Severity, some_of};
 use super::{change, names, ports, request};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
+use crate::observe::needs::{self, Need};
 use crate::swarm::api::DnsConfig;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::object::Service;
 use crate::swarm::requests::programs::Url;
-use crate::swarm::world::{RequestTrace, Target, is_host_name};
+use crate::swarm::world::{RequestTrace, Target};
 use std::sync::Arc;
 
 /// The longest pause after a failed connection that still counts as part of a retry loop.
@@ -74,7 +75,7 @@ fn explain(cx: &Context<'_>, container: &Container, trace: &RequestTrace) -> Opt
         return None;
     }
     let env = container.env();
-    let mut variables = env.iter().filter_map(|variable| names::host_variable(variable));
+    let mut variables = env.iter().filter_map(|variable| needs::host_variable(variable));
     let Some((variable, name)) = variables.find(|(_, name)| hosts.iter().any(|host| host == name)) else {
         return Some(finding);
     };
@@ -91,8 +92,7 @@ pub(super) fn removed_peer(cx: &Context<'_>, service: &Service) -> Option<Findin
         return None;
     }
     let (host, container) = cx.running(service).into_iter().next()?;
-    let env = &service.spec.task.api.container_spec.env;
-    env.iter().filter_map(|variable| names::host_variable(variable)).find_map(|(variable, name)| {
+    needs::of(cx.world, cx.state?, service).into_iter().find_map(|Need { variable, host: name, .. }| {
         let removal = change::removal(cx, |old| names::is_visible(cx, service, old, name))?;
         names::unresolved(cx, &names::Client::of(cx, host, container), name)?;
         // A modelled request shows the need without a guess.
@@ -111,19 +111,17 @@ pub(super) fn unknown_database(cx: &Context<'_>, service: &Service) -> Option<Fi
     let spec = &service.spec.task.api.container_spec;
     let has_other_names =
         !spec.hosts.is_empty() || spec.dns_config.as_ref().is_some_and(|dns| *dns != DnsConfig::default());
-    if !container.program.own || container.is_data_store() || container.runtime.database.is_some() || has_other_names {
+    if !container.program.own || container.runtime.database.is_some() || has_other_names {
         return None;
     }
-    let is_unknown = |name: &str| {
-        is_host_name(name)
-            && !name.contains('.')
-            && cx.world.host_named(name).is_none()
-            && !cx.services().any(|other| names::has_name(cx, other, name))
-            && names::unresolved(cx, &names::Client::of(cx, host, container), name).is_some()
-    };
-    let is_database = |variable: &str| variable.split('_').any(|word| DATABASE_WORDS.contains(&word));
-    let mut variables = spec.env.iter().filter_map(|variable| names::host_variable(variable));
-    let (variable, name) = variables.find(|(variable, name)| is_database(variable) && is_unknown(name))?;
+    let Need { variable, host: name, .. } = needs::of(cx.world, cx.state?, service).into_iter().find(|need| {
+        need.variable.to_ascii_uppercase().split('_').any(|word| DATABASE_WORDS.contains(&word))
+            && need.peer.is_none()
+            && needs::is_service_name(need.host)
+            && cx.world.host_named(need.host).is_none()
+            && !names::has_name(cx, service, need.host)
+            && names::unresolved(cx, &names::Client::of(cx, host, container), need.host).is_some()
+    })?;
     let neighbours = cx.services().filter(|other| names::is_visible(cx, service, other, other.name()));
     let stores = neighbours.filter(|other| cx.running(other).iter().any(|(_, container)| container.is_data_store()));
     let stores: Vec<_> = stores.map(Service::name).collect();

@@ -5,9 +5,9 @@ use super::finding::{Finding, Severity, some_of};
 use super::{change, network, service, stack};
 use crate::i18n::t;
 use crate::observe::nearest;
+use crate::observe::needs::{self, Need};
 use crate::swarm::daemon::engine::Container;
-use crate::swarm::object::{Mode, Network, Service};
-use crate::swarm::store::State;
+use crate::swarm::object::{Network, Service};
 use crate::swarm::world::Host;
 use std::sync::Arc;
 
@@ -220,45 +220,13 @@ pub(super) fn two_owners(cx: &Context<'_>, service: &Service) -> Option<Finding>
     Some(Finding::warning(cause).advise(t!(next_full_names)).run(cx.manager("docker service ls")))
 }
 
-/// The name of a `NAME=VALUE` variable that holds an address or a URL, and the host in it.
-pub(crate) fn host_variable(variable: &str) -> Option<(&str, &str)> {
-    let (key, value) = variable.split_once('=')?;
-    let is_address = ["HOST", "HOSTNAME", "SERVER", "ADDR"].iter().any(|suffix| key.ends_with(suffix));
-    let authority = value.split_once("://").map(|(_, rest)| rest).or(is_address.then_some(value))?;
-    let name = authority.split('/').next()?.rsplit('@').next()?.split(':').next()?;
-    Some((key, name))
-}
-
-/// Whether a service that is meant to keep running is set up to use this one.
-pub(super) fn has_configured_client(state: &State, service: &Service) -> bool {
-    let mut clients = state.services.values().filter(|client| is_configured_peer(client, service));
-    clients.any(|client| matches!(client.spec.mode, Mode::Replicated { replicas: 1.. } | Mode::Global))
-}
-
-/// Whether a variable of `client`, such as `DB_HOST`, names `peer` on a network that they share.
-fn is_configured_peer(client: &Service, peer: &Service) -> bool {
-    let variables = client.spec.task.api.container_spec.env.iter();
-    for (_, name) in variables.filter_map(|variable| host_variable(variable)) {
-        let name = name.strip_prefix("tasks.").unwrap_or(name);
-        for (network, config) in peer.spec.task.uses.networks.iter().zip(&peer.spec.task.api.networks) {
-            let is_alias = config.aliases.iter().any(|alias| alias.eq_ignore_ascii_case(name));
-            let is_named = is_alias || peer.name().eq_ignore_ascii_case(name);
-            if is_named && client.spec.task.uses.networks.contains(network) {
-                return true;
-            }
-        }
-    }
-    false
-}
-
 /// A variable such as `DB_HOST` names a service that the containers cannot resolve.
 pub(super) fn unreachable_peer(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let (host, container) = cx.running(service).into_iter().next()?;
     let client = Client::of(cx, host, container);
-    service.spec.task.api.container_spec.env.iter().find_map(|variable| {
-        let (key, name) = host_variable(variable)?;
-        cx.services().find(|other| other.key != service.key && has_name(cx, other, name))?;
-        let finding = unresolved(cx, &client, name)?.fact(t!(evidence_variable, variable = key, name));
-        Some(finding.rated(Severity::Warning))
+    let mut needs =
+        needs::of(cx.world, cx.state?, service).into_iter().filter(|need| need.peer.is_some() && !need.is_unsure);
+    needs.find_map(|Need { variable, host: name, .. }| {
+        Some(unresolved(cx, &client, name)?.fact(t!(evidence_variable, variable, name)).rated(Severity::Warning))
     })
 }

@@ -3,8 +3,9 @@
 use super::context::Context;
 use super::finding::{Finding, Severity, shortened, some_of};
 use super::harm::external_requests;
-use super::{change, dependency, names, proxy, service};
+use super::{change, dependency, proxy, service};
 use crate::i18n::{Text, t};
+use crate::observe::needs;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::facts::Source;
 use crate::swarm::daemon::image::{familiar, repository, without_digest};
@@ -293,7 +294,7 @@ pub(super) fn was_made_private(cx: &Context<'_>, port: u16) -> bool {
     let Some(state) = cx.state else { return false };
     let mut owners = cx.services().filter(|own| has_published_for_its_image(cx, own, port));
     publisher(cx, port).is_none()
-        && owners.any(|own| is_store(cx, own) || names::has_configured_client(state, own) || proxy::is_backend(own))
+        && owners.any(|own| is_store(cx, own) || needs::has_client(cx.world, state, own) || proxy::is_backend(own))
 }
 
 /// Whether a service has published a port, and only for the server that it runs now. A web server whose image was

@@ -1,9 +1,9 @@
 //! The status of each service for the verdict: what [its clients get](crate::observe::serving), and what its tasks do.
 
 use super::context::Context;
-use super::timeout;
-use super::{names, service};
+use super::{service, timeout};
 use crate::net::{HostId, Quality};
+use crate::observe::needs;
 use crate::observe::serving::{self, Containers, Misdirection, Replies, RouteResult, Survey};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::health::HealthStatus;
@@ -163,7 +163,7 @@ fn is_ready(cx: &Context<'_>, container: &Container) -> bool {
 /// Whether a service has completed and is not restarted, or is scaled to zero while no other is set up to use it.
 fn is_idle(cx: &Context<'_>, state: &State, service: &Service) -> bool {
     if service.spec.mode == (Mode::Replicated { replicas: 0 }) {
-        return !names::has_configured_client(state, service);
+        return !needs::has_client(cx.world, state, service);
     }
     let tasks = || state.tasks_of_service(service.key);
     let has_completed = tasks().max_by_key(|task| task.key).is_some_and(|it| super::failure::has_succeeded(cx, it));

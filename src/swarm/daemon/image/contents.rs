@@ -3,7 +3,7 @@
 use super::built_in::{self, is_listed, text};
 use super::facts::Fact;
 use super::record::Record;
-use super::{DEFAULT_COMMAND, ImageBehaviour, familiar, repository, tag, without_digest, without_registry};
+use super::{DEFAULT_COMMAND, ImageBehaviour, catalogue_name, repository, tag, without_digest};
 use crate::engine::{Duration, Time};
 use crate::memo::Memo;
 use crate::swarm::cpu::CpuProfile;
@@ -106,18 +106,18 @@ fn version_numbers(tag: &str) -> (Option<u32>, Option<u32>) {
 impl Contents {
     /// The contents of a built-in image, from any registry.
     pub(crate) fn of(reference: &str) -> Arc<Self> {
-        Self::built_in(reference, false, Rules::CURRENT)
+        Self::built_in(catalogue_name(reference), false, Rules::CURRENT)
     }
 
-    /// The contents of a built-in image. If a scenario has `redefined` it, only the scenario's keys determine ports,
+    /// The contents of the image with this [name](catalogue_name). If a scenario has `redefined` it, only the scenario's keys determine ports,
     /// responses and missing tools.
-    pub(super) fn built_in(reference: &str, redefined: bool, rules: Rules) -> Arc<Self> {
+    pub(super) fn built_in(name: &str, redefined: bool, rules: Rules) -> Arc<Self> {
         static UNKNOWN: LazyLock<Arc<Contents>> = LazyLock::new(|| Arc::new(Contents::default().for_tag("")));
         thread_local! {
             // Lets thousands of containers share one copy.
             static CACHES: [Memo<String, Arc<Contents>>; 6] = const { [const { Memo::new() }; 6] };
         }
-        let name = familiar(without_registry(without_digest(reference)));
+        let name = without_digest(name);
         if !built_in::repositories().contains_key(repository(name)) {
             return UNKNOWN.clone();
         }

@@ -1,7 +1,7 @@
 //! The images on one host. Catalogue images are stored by name only; images built in the lab include their data.
 
+use super::without_digest;
 use super::{Catalogue, Contents, ImageBehaviour, ImageNames, canonical, familiar, repository};
-use super::{without_digest, without_registry};
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::swarm::daemon::Engine;
@@ -99,7 +99,7 @@ impl Engine {
         if contents.stated_ports.is_some() && behaviour.guesses_ports {
             self.assumptions.push(t!(images_exposed_ports));
         }
-        let names = [reference, without_registry(reference)];
+        let names = [reference, catalogue.name_of(reference)];
         let unknown = contents.name.is_empty() && !contents.built && *behaviour == ImageBehaviour::default();
         if unknown && names.iter().all(|name| catalogue.described(name).is_none()) {
             let image = repository(familiar(reference));
