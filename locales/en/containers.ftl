@@ -3,6 +3,7 @@
 container_program_not_modelled = '{ $program }' inside a container is not modelled yet
 container_option_not_modelled = `{ $program } { $option }` is not modelled
 container_remote_volume = the volume { $volume } on a file server is not modelled yet
+container_ping_use_size = `ping -M` is not modelled; `ping -s SIZE` alone shows a small MTU
 container_ping_needs_count = ping on a host needs a packet count: add -c N
 container_nc_listen_on_host = `nc -l` is not modelled on a host: run it in a container
 container_nc_reply_not_modelled = the server on port { $port } accepted the connection, but its reply is not modelled

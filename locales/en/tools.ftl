@@ -14,6 +14,11 @@ assume_vagrant_interface = only the private network is modelled; on a real Vagra
 tools_socket_activation = socket activation is not modelled: a stopped Docker daemon stays stopped until you start it
 tools_daemon_config_ignored = the Docker daemon does not read /etc/docker/daemon.json or systemd unit files in the lab
 tools_use_block = use `block HOST PORT` and `unblock HOST PORT`, or `ufw`
+tools_use_nc = test a port with `nc -zv HOST PORT`
+tools_use_stats = use `docker stats --no-stream` for the containers, or `docker info` for the host's CPUs and memory
+tools_use_inspect = `docker inspect -f '{"{{"}.State.OOMKilled{"}}"}' CONTAINER` shows whether a container ran out of memory
+tools_use_journal = a full disk shows in `journalctl -u docker`
+tools_use_date = `{ $feature }` is not modelled; `date` shows the host's clock
 tools_use_link = use `link HOST latency=200ms loss=5%` and `link HOST ok`
 tools_ufw_scope = ufw filters only ssh, the Docker API and Swarm's own ports, including connections that are already open; ports that Docker publishes bypass it, as on a real host
 tools_ufw_other_port = the ufw rule for { $port } does not affect published ports or containers on the host network; to close such a port, use `block HOST PORT`

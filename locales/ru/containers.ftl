@@ -3,6 +3,7 @@
 container_program_not_modelled = '{ $program }' внутри контейнера пока не моделируется
 container_option_not_modelled = `{ $program } { $option }` не моделируется
 container_remote_volume = том { $volume } на файловом сервере пока не моделируется
+container_ping_use_size = `ping -M` не моделируется; малый MTU виден и по одному `ping -s РАЗМЕР`
 container_ping_needs_count = для ping на хосте нужно число пакетов: добавьте -c N
 container_nc_listen_on_host = `nc -l` на хосте не моделируется: запустите команду в контейнере
 container_nc_reply_not_modelled = сервер на порту { $port } принял соединение, но его ответ не моделируется

@@ -77,6 +77,10 @@ pub(super) fn not_simulated_hint(program: &str, is_restricted: bool) -> Option<T
         "shutdown" => t!(shell_use_stop),
         "tar" => t!(shell_use_backup),
         "top" => t!(shell_use_ps),
+        "netstat" | "ss" | "telnet" => t!(tools_use_nc),
+        "free" | "nproc" | "ps" => t!(tools_use_stats),
+        "dmesg" => t!(tools_use_inspect),
+        "df" => t!(tools_use_journal),
         _ => {
             let is_common = NOT_SIMULATED.split_whitespace().any(|name| name == program);
             return is_common.then(|| t!(shell_not_simulated, program));

@@ -72,7 +72,11 @@ pub(super) fn run(context: &mut Context, exec: &Exec) {
     };
     if !is_modelled {
         let terminal = context.terminal();
-        terminal.announce(t!(shell_not_modelled, feature = words.join(" ")));
+        let feature = words.join(" ");
+        terminal.announce(match words[0] {
+            "timedatectl" => t!(tools_use_date, feature),
+            _ => t!(shell_not_modelled, feature),
+        });
         terminal.status = 2;
     }
 }

@@ -35,6 +35,9 @@ pub(crate) struct Ping {
 
 impl Ping {
     pub fn start(client: &Client<'_>, args: &[&str]) -> Result<Self, CommandOutput> {
+        if args.iter().any(|arg| arg.starts_with("-M")) {
+            return Err(CommandOutput::notice(2, &t!(container_ping_use_size)));
+        }
         let options = Options::parse("ping", args, "c:W:w:i:s:qn4", &[])?;
         let Some(name) = options.operands.first() else {
             return Err(CommandOutput::failed(1, "BusyBox v1.35.0 multi-call binary.\n\nUsage: ping [OPTIONS] HOST\n"));

@@ -39,6 +39,25 @@ fn ufw_rules_block_the_ports_of_the_swarm() {
 }
 
 #[test]
+fn a_refused_tool_names_a_command_that_works() {
+    let lab = &mut TestCluster::swarm(1, 1, 0);
+    run(lab, "docker run -d --name web nginx");
+    for (refused, status, named, working) in [
+        (&["ss -ltn", "netstat -ltn", "telnet m1 2377"][..], 127, "nc -zv", "nc -zv m1 2377"),
+        (&["free -m", "ps aux", "nproc"], 127, "docker stats --no-stream", "docker stats --no-stream"),
+        (&["dmesg"], 127, "{{.State.OOMKilled}}", "docker inspect -f '{{.State.OOMKilled}}' web"),
+        (&["df -h"], 127, "journalctl -u docker", "journalctl -u docker"),
+        (&["timedatectl"], 2, "`date`", "date"),
+        (&["ping -M do -c 1 m1"], 2, "ping -s", "ping -s 1400 -c 1 m1"),
+    ] {
+        for line in refused {
+            fails(lab, line, status, named);
+        }
+        run(lab, working);
+    }
+}
+
+#[test]
 fn installing_docker_succeeds_with_a_note() {
     for line in [
         "curl -fsSL https://get.docker.com -o get-docker.sh && sudo sh get-docker.sh",
