@@ -15,9 +15,12 @@ incident_cluster = Managers: { $managers }. Workers: { $workers }. You start on 
 incident_task = { $causes ->
         [one] Find and repair the root cause of this report, name it with `diagnose`, then `submit`.
        *[other] Find and repair the { $causes } root causes of this report, name them with `diagnose`, then `submit`.
-    } Read the rules first: `goal`.
+    }
+incident_task_lasting = The repair must survive new tasks and a deployment.
+incident_task_rules = Read the rules first: `goal`.
 incident_retake = You have seen this incident's debrief, so this attempt is marked as a retake.
 incident_goal_restore = Restore the service, with all replicas running and every entry in `docker node ls` Ready and Active. `check` tests this at no cost.
+incident_goal_lasting = It also replaces all tasks on a copy of the cluster. If a stack file is at fault, it deploys that file from m1, so correct the file too.
 incident_goal_restored = The service was restored. It is tested again when you submit.
 incident_goal_keep = Do not replace the swarm with an empty one or remove the application's services; recovering the swarm from a manager's state is allowed. Keep the services' data, networks, constraints, health checks and secrets. You may raise a limit, but not remove it. There is no undo.
 incident_goal_diagnose = Name each root cause with `diagnose` ({ $named } of { $causes } named).
@@ -46,6 +49,9 @@ incident_node = { $name } is not a Ready, Active node of the swarm.
 incident_stale_node = `docker node ls` still has an old entry for { $name }. Remove it by its ID with `docker node rm`.
 incident_replicas = `{ $name }` is not running all its replicas, or its update does not finish.
 incident_unstable = The service does not stay up: its containers keep stopping.
+incident_undone_by_deployment = The next deployment would undo the repair, so correct the stack file. Tried on a copy with `{ $command }`: { $result }
+incident_undone_by_new_tasks = The repair relies on the containers that are running now. Tried on a copy, with all tasks replaced: { $result }
+incident_trial_error = The command failed: { $error }
 
 ## The diagnosis
 

@@ -10,6 +10,7 @@ mod changes;
 #[cfg(feature = "native")]
 pub(crate) mod from_stack;
 mod generate;
+mod lasting;
 mod read;
 mod score;
 mod template;

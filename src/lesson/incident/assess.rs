@@ -18,7 +18,7 @@ pub(crate) const GRACE: Duration = Duration::from_minutes(3);
 /// The time that it gets while an update or a rollback is in progress. Swarm takes a minute to replace a Pending task.
 const UPDATE_GRACE: Duration = Duration::from_minutes(30);
 /// How often a converging cluster is examined.
-const POLL_INTERVAL: Duration = Duration::from_secs(5);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// The wait before a converged cluster that failed a check is tested again.
 const RETRY_INTERVAL: Duration = Duration::from_secs(45);
 /// How long the restored service must last without losing a container.
@@ -45,6 +45,12 @@ pub(crate) enum Unmet {
     Requirement(Phrase),
     /// Containers keep stopping.
     Unstable,
+    /// This deployment undoes the repair, with this result.
+    Deployment(String, Box<Self>),
+    /// New tasks of the services undo the repair, with this result.
+    NewTasks(Box<Self>),
+    /// A command of a trial fails with this error.
+    Error(String),
 }
 
 impl Unmet {
@@ -62,6 +68,11 @@ impl Unmet {
             Self::StaleNode(name) => t!(incident_stale_node, name),
             Self::Replicas(name) => t!(incident_replicas, name),
             Self::Unstable => t!(incident_unstable),
+            Self::Deployment(command, result) => {
+                t!(incident_undone_by_deployment, command, result = result.describe(locale))
+            }
+            Self::NewTasks(result) => t!(incident_undone_by_new_tasks, result = result.describe(locale)),
+            Self::Error(error) => t!(incident_trial_error, error),
             Self::Symptom(text) | Self::Requirement(text) => return text.get(locale).to_owned(),
         };
         text.render(locale)
@@ -145,7 +156,7 @@ fn is_updating(service: &Service) -> bool {
     matches!(&*service.update.state, "updating" | "rollback_started")
 }
 
-fn none_of(unmet: impl IntoIterator<Item = Unmet>) -> Result<(), Vec<Unmet>> {
+pub(super) fn none_of(unmet: impl IntoIterator<Item = Unmet>) -> Result<(), Vec<Unmet>> {
     let unmet: Vec<Unmet> = unmet.into_iter().collect();
     if unmet.is_empty() { Ok(()) } else { Err(unmet) }
 }
@@ -168,7 +179,7 @@ impl Incident {
         self.assess_patiently(&copy, session.world().now()).is_ok()
     }
 
-    /// Tests whether the incident, which was reported at `reported`, is resolved within [`GRACE`] without further input.
+    /// Tests whether the service, whose incident was reported at `reported`, is restored within [`GRACE`] without further input.
     pub(crate) fn assess(&self, session: &Session, reported: Time) -> Result<Recovery, Vec<Unmet>> {
         self.assess_within(session, reported, GRACE)
     }

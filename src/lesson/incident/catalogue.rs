@@ -83,6 +83,8 @@ pub(crate) struct Cause {
     pub evidence: Vec<String>,
     pub(super) shows: String,
     pub solution: Vec<String>,
+    /// The commands that deploy the files that it has edited. A repair must survive them.
+    pub(super) redeploy: Vec<String>,
     /// Workarounds that must not pass.
     pub(super) wrong: Vec<String>,
     pub name: Phrase,
@@ -147,6 +149,7 @@ impl Cause {
             evidence: fill_all(&self.evidence, variables),
             shows: fill(&self.shows, variables),
             solution: fill_all(&self.solution, variables),
+            redeploy: fill_all(&self.redeploy, variables),
             wrong: fill_all(&self.wrong, variables),
             hints: self.hints.iter().map(|hint| hint.filled(variables)).collect(),
             explanation: self.explanation.filled(variables),
@@ -330,7 +333,8 @@ impl Catalogue {
         let causes = causes.map(|Definition { id, content, .. }| {
             let Cause { topic, choose, uses, infrastructure, inject, solution, checks, applications, .. } = content;
             let first = json!([id, topic, choose, uses, infrastructure, inject, solution, checks.sources()]);
-            with_later_keys(first, (!applications.is_empty()).then(|| json!(applications)))
+            let second = with_later_keys(first, (!applications.is_empty()).then(|| json!(applications)));
+            with_later_keys(second, (!content.redeploy.is_empty()).then(|| json!({ "redeploy": content.redeploy })))
         });
         let hash = Sha256::digest(Value::from_iter(applications.chain(causes)).to_string());
         hash[..6].iter().map(|byte| format!("{byte:02x}")).collect()

@@ -12,7 +12,7 @@ use crate::session::{Directive, Recording};
 use std::sync::Arc;
 
 /// The host of the student's terminal. No cause takes it down.
-const HOME_HOST: &str = "m1";
+pub(super) const HOME_HOST: &str = "m1";
 /// The time that the causes get to take effect.
 const TAKE_EFFECT: &str = "wait 1m";
 /// How often a draw is repeated whose causes cannot be combined. With few topics, most draws can end that way.

@@ -72,6 +72,7 @@ pub(super) fn cause(
             evidence: reader.required_list(top, "evidence", Reader::command),
             shows: reader.text(top, "shows"),
             solution: reader.required_list(top, "solution", Reader::command),
+            redeploy: reader.list(top, "redeploy", Reader::command),
             wrong: reader.list(top, "wrong", Reader::command),
             checks: reader.checks(top),
             choose,

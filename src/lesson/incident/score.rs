@@ -217,6 +217,14 @@ impl Tracker {
         self.restored.flatten().is_some()
     }
 
+    /// See [`Incident::if_lasting`].
+    pub(crate) fn if_lasting(&self, recovery: Recovery) -> Result<Recovery, Vec<Unmet>> {
+        match self.start() {
+            Some(start) => self.incident.if_lasting(recovery, start),
+            None => Ok(recovery),
+        }
+    }
+
     /// Reads new notes. Call this directly after each one, before time advances.
     pub(crate) fn follow(&mut self, session: &Session) {
         while let Some(entry) = session.inputs().get(self.inputs_read).filter(|_| self.score.is_none()) {
@@ -256,7 +264,7 @@ impl Tracker {
             is_halved: self.is_retake && !incident.is_first_revision(),
             ..Score::unsubmitted()
         };
-        let recovery = incident.assess(session, self.reported());
+        let recovery = incident.assess(session, self.reported()).and_then(|recovery| self.if_lasting(recovery));
         if let (Ok(recovery), Some(start)) = (&recovery, self.start()) {
             let reference = incident.solve(start);
             let unavoidable = reference.as_ref().map(|reference| incident.damage(start, reference)).unwrap_or_default();

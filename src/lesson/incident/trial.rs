@@ -43,7 +43,7 @@ fn problems(incident: &Incident, start: &Session) -> Vec<String> {
     if incident.symptoms(start).is_empty() {
         problems.push("there is no symptom to report".to_owned());
     }
-    if let Err(unmet) = incident.solve(start) {
+    if let Err(unmet) = incident.solve(start).and_then(|recovery| incident.if_lasting(recovery, start)) {
         problems.push(format!("the solution does not pass: {}", describe(&unmet)));
     }
 
@@ -69,7 +69,7 @@ fn problems(incident: &Incident, start: &Session) -> Vec<String> {
             }
         }
     }
-    if let Err(unmet) = incident.assess(&session, reported) {
+    if let Err(unmet) = incident.assess(&session, reported).and_then(|recovery| incident.if_lasting(recovery, start)) {
         problems.push(format!("the solution does not pass after {NEGLECT}: {}", describe(&unmet)));
     }
 
@@ -84,7 +84,8 @@ fn problems(incident: &Incident, start: &Session) -> Vec<String> {
                 };
                 lines.into_iter().for_each(|line| drop(run_repair(&mut session, terminal, line)));
             }
-            if incident.assess_patiently(&session, reported).is_ok() {
+            let recovery = incident.assess_patiently(&session, reported);
+            if recovery.and_then(|recovery| incident.if_lasting(recovery, start)).is_ok() {
                 problems.push(match workaround {
                     Some(line) => format!("`{line}` is listed in `wrong` but passes"),
                     None => format!("the incident passes without a repair of `{}`", cause.id),

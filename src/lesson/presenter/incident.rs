@@ -50,6 +50,11 @@ impl Dialogue {
         t!(incident_title, level = incident.causes.len(), seed = incident.seed.to_string())
     }
 
+    fn restore_goal(&self) -> Text {
+        let lasting = self.tracker.incident.requires_lasting_repair().then(|| t!(incident_goal_lasting));
+        Text::join([t!(incident_goal_restore)].into_iter().chain(lasting), " ")
+    }
+
     /// What the rules say about points.
     fn costs(&self) -> Text {
         let (cost, refusal) = (HINT_COST, REFUSAL_COST);
@@ -143,7 +148,9 @@ impl LessonPresenter {
         let title = if self.is_framed() { String::new() } else { format!("{}\n\n", self.message(dialogue.title())) };
         let reports: String = dialogue.reports.iter().map(|report| self.item("- ", report.get(self.locale))).collect();
         let system = self.wrapped(&self.incident_system(dialogue));
-        let mut task = self.line(t!(incident_task, causes = incident.causes.len()));
+        let task = [t!(incident_task, causes = incident.causes.len())].into_iter();
+        let task = task.chain(incident.requires_lasting_repair().then(|| t!(incident_task_lasting)));
+        let mut task = self.line(Text::join(task.chain([t!(incident_task_rules)]), " "));
         if dialogue.tracker.is_retake {
             task += &self.line(t!(incident_retake));
         }
@@ -171,8 +178,7 @@ impl LessonPresenter {
         if dialogue.tracker.score.is_some() {
             return self.incident_text(dialogue);
         }
-        let restore =
-            if dialogue.tracker.is_restored() { t!(incident_goal_restored) } else { t!(incident_goal_restore) };
+        let restore = if dialogue.tracker.is_restored() { t!(incident_goal_restored) } else { dialogue.restore_goal() };
         let causes = dialogue.tracker.incident.causes.len();
         let diagnose = t!(incident_goal_diagnose, causes, named = dialogue.tracker.diagnosis.len());
         let items =
@@ -254,7 +260,8 @@ impl LessonPresenter {
 
     /// When the cluster recovers by itself. Lets that time pass if it is more than grading would wait.
     fn await_recovery(&mut self, dialogue: &Dialogue, timeline: &mut Timeline) -> Result<Time, Vec<Unmet>> {
-        let at = dialogue.tracker.incident.assess_patiently(timeline.present(), dialogue.tracker.reported())?.at;
+        let recovery = dialogue.tracker.incident.assess_patiently(timeline.present(), dialogue.tracker.reported())?;
+        let at = dialogue.tracker.if_lasting(recovery)?.at;
         if at - timeline.now() > GRACE {
             self.guide.run(timeline, at);
         }

@@ -3,6 +3,7 @@
 mod authoring;
 mod feedback;
 mod hiding;
+mod lasting;
 mod recordings;
 mod scoring;
 mod shortcuts;

@@ -51,7 +51,7 @@ fn causes_can_be_added_and_changed_in_a_new_revision() {
 fn an_edited_recording_cannot_claim_another_incident() {
     let recording = solved(Student::start(Sources::new(), 1, None, 2));
     for (from, to) in
-        sample([("incident-1 ", "incident-3 "), ("seed = 2", "seed = 4"), ("revision 2", "revision 99")], 2)
+        sample([("incident-1 ", "incident-3 "), ("seed = 2", "seed = 4"), ("revision 3", "revision 99")], 2)
     {
         let edited = without_fingerprint(&recording).replace(from, to);
         assert_ne!(grade(&Sources::new(), &edited).grade.outcome, Outcome::Passed, "{to}");

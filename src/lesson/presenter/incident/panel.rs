@@ -37,7 +37,7 @@ impl LessonPresenter {
         blocks.extend(self.prose(&self.incident_system(dialogue)));
 
         let named = t!(panel_goal_diagnose, named = tracker.diagnosis.len(), causes = incident.causes.len());
-        let goals = [(t!(incident_goal_restore), tracker.is_restored()), (named, is_diagnosed(dialogue))];
+        let goals = [(dialogue.restore_goal(), tracker.is_restored()), (named, is_diagnosed(dialogue))];
         blocks.push(Block::Goals(goals.map(|(text, met)| Goal { text: spans(&self.text(text)), met }).into()));
 
         let group = |(number, (topic, causes)): (usize, &Topic)| {
