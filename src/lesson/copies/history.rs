@@ -129,6 +129,11 @@ impl TrialHistory {
         self.runs.push_back(run);
     }
 
+    /// Whether a run has tested the files of this deployment.
+    pub fn has_tried(&self, deployment: &CompletedCommand) -> bool {
+        self.runs.iter().filter_map(|run| run.deployment.as_ref()).any(|it| it.stack_files == deployment.stack_files)
+    }
+
     /// The latest of the runs that passed the most trials.
     pub fn best(&self) -> Option<&FailedTrials> {
         let newest_first = self.runs.iter().rev().map(|run| &**run);

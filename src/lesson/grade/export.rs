@@ -5,6 +5,7 @@
 use super::gradebook::{Gradebook, Submission};
 use super::roster::{Roster, squeezed};
 use super::table::Row;
+use super::trials::StepTrials;
 use super::{Attempt, Outcome};
 use crate::i18n::{Text, t};
 use crate::lesson::Course;
@@ -177,7 +178,9 @@ impl<'a> GradeColumn<'a> {
             // The file with the most unaided challenges may be open although another has passed.
             let mut own = attempts.iter().filter(|it| it.student() == student && it.grade.lesson == lesson);
             if !own.any(|it| it.grade.outcome == Outcome::Passed) {
-                notes.push(t!(grade_export_open, student, points = grade.points, most = grade.most));
+                let open = t!(grade_export_open, student, points = grade.points, most = grade.most);
+                let reasons = best.trials.iter().filter_map(StepTrials::reason);
+                notes.push(Text::join([open].into_iter().chain(reasons), " "));
             }
             if submissions.len() > 1 {
                 notes.push(t!(grade_export_other_file, student));

@@ -30,7 +30,7 @@ pub(super) struct StepTrials {
     /// The number that passed in the best run. `None` if they never ran.
     pub passed: Option<usize>,
     pub total: usize,
-    /// Why they did not run.
+    /// Why they did not run, or not on the last files.
     pub obstacles: String,
     /// Empty unless a trial has failed.
     pub results: Vec<TrialRow>,
@@ -88,8 +88,10 @@ impl StepTrials {
             let rejected = deployments.last().copied().filter(|command| !command.succeeded());
             let files = stack_files(tested.into_iter().chain(rejected));
             let superseded = last.is_some_and(|last| tested.is_none_or(|it| it.stack_files != last.stack_files));
-            let obstacles =
-                text.filter(|_| passed.is_none()).map(|text| obstacles(restored, text, locale)).unwrap_or_default();
+            let history = flow.evaluator().filter(|_| best.is_some()).map(|evaluator| &evaluator.history);
+            let is_untried = superseded && history.zip(last).is_some_and(|(history, last)| !history.has_tried(last));
+            let text_if_untried = text.filter(|_| passed.is_none() || is_untried);
+            let obstacles = text_if_untried.map(|text| obstacles(restored, text, locale)).unwrap_or_default();
             let undeployed = match (best, tested) {
                 (Some(run), _) => run.undeployed(),
                 (None, Some(deployment)) if passed.is_some() => undeployed(&restored.session, deployment),
@@ -103,10 +105,26 @@ impl StepTrials {
 
     pub(super) fn summary(&self) -> Text {
         match self.passed {
+            Some(passed) if !self.obstacles.is_empty() => {
+                t!(grade_trials_last_untried, passed, total = self.total, obstacles = self.obstacles)
+            }
             Some(passed) if self.superseded => t!(grade_trials_passed_earlier, passed, total = self.total),
             Some(passed) => t!(grade_trials_passed, passed, total = self.total),
             None => t!(grade_trials_not_run, obstacles = self.obstacles),
         }
+    }
+
+    /// The summary, or the error of the file if that kept the trials from running. `None` if all have passed.
+    pub(super) fn reason(&self) -> Option<Text> {
+        match self.deployment_error() {
+            _ if self.passed == Some(self.total) => None,
+            Some(error) if self.passed.is_none() => Some(error),
+            error => Some(Text::join([self.summary()].into_iter().chain(error), " ")),
+        }
+    }
+
+    fn deployment_error(&self) -> Option<Text> {
+        Some(t!(grade_deploy_failed, error = self.files.last()?.error.as_deref()?))
     }
 
     /// Names a rollback, the failed trials, or the error of a rejected file. If the attempt has no `points`, trials that never ran
@@ -115,8 +133,7 @@ impl StepTrials {
         let mut sentences = vec![self.summary().render(locale)];
         sentences.extend(self.undeployed.iter().cloned());
         sentences.extend(self.results.iter().filter_map(|row| row.account.first().cloned()));
-        let error = self.files.last().and_then(|file| file.error.as_deref());
-        sentences.extend(error.map(|error| t!(grade_deploy_failed, error).render(locale)));
+        sentences.extend(self.deployment_error().map(|error| error.render(locale)));
         let has_reason = sentences.len() > 1 || points == 0;
         let is_clean_pass = self.passed == Some(self.total) && self.undeployed.is_empty();
         (has_reason && !is_clean_pass).then(|| sentences.join(" "))

@@ -5,11 +5,11 @@ use super::panel::{Action, Block, Panel, Tone, spans};
 use super::{LessonPresenter, command_alias};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
-use crate::lesson::Phase;
 use crate::lesson::copies::Trials;
 use crate::lesson::copies::{Failure, task_problems};
+use crate::lesson::{Phase, Step};
 use crate::observe::{View, WorldView};
-use crate::session::{TerminalId, Timeline};
+use crate::session::{Session, TerminalId, Timeline};
 
 /// A failed trial that the student is looking at. Their own lab stands still meanwhile.
 pub(crate) struct OpenTrial {
@@ -145,11 +145,18 @@ impl LessonPresenter {
         if self.guide.flow.phase() == Phase::Broken {
             return vec![Vec::from_iter(self.violation_text(timeline).split_whitespace()).join(" ")];
         }
-        let mut obstacles = self.todo_items(timeline);
-        if obstacles.is_empty() {
+        // Every goal about the services follows from that.
+        if let Some(text) = self.guide.flow.step().and_then(|step| wrong_stack_name(step, timeline.present())) {
+            return vec![self.text(text)];
+        }
+        let goals = self.todo_items(timeline);
+        if goals.is_empty() {
             return vec![self.text(t!(grade_trials_too_early))];
         }
-        obstacles.insert(0, self.text(t!(lesson_todo)));
+        let hosts = WorldView(timeline.present().world()).hosts();
+        let off = hosts.iter().filter(|host| !host.up).map(|host| t!(look_host_off, host = host.name.to_string()));
+        let mut obstacles = Vec::from_iter(off.chain([t!(lesson_todo)]).map(|text| self.text(text)));
+        obstacles.extend(goals);
         for service in WorldView(timeline.present().world()).services().unwrap_or_default().iter() {
             let problems = task_problems(evaluator.start(), timeline.present(), &service.name);
             obstacles.extend(problems.into_iter().map(|problem| self.text(problem)));
@@ -166,6 +173,21 @@ impl LessonPresenter {
         }
         format!("{step}\n{}", presenter.todo_list(timeline))
     }
+}
+
+/// Says so if the check names none of the services that exist, but one of them under the prefix of another stack.
+fn wrong_stack_name(step: &Step, session: &Session) -> Option<Text> {
+    let services = WorldView(session.world()).services()?;
+    let named = Vec::from_iter(step.check.source().split(['"', '\'']).filter(|word| !word.contains(' ')));
+    if services.iter().any(|service| service.name.contains('_') && named.contains(&&*service.name)) {
+        return None;
+    }
+    let deployment = session.done_since(0).iter().rfind(|it| !it.stack_files.is_empty() && it.succeeded())?;
+    services.iter().find_map(|service| {
+        let actual = deployment.words.iter().find(|word| service.name.starts_with(&format!("{word}_")))?;
+        let wanted = named.iter().find_map(|name| name.strip_suffix(&service.name[actual.len()..]))?;
+        Some(t!(grade_trials_other_stack, actual, wanted))
+    })
 }
 
 fn directions(trial: &Timeline) -> Text {

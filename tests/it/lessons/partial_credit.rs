@@ -112,3 +112,27 @@ fn a_lesson_without_points_has_a_reason() {
     }
     assert!(reasons[2].contains("w2"), "{reasons:?}");
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_zero_names_what_kept_the_last_file_from_being_tried() {
+    let sandbox = course("reasons");
+    let host_off = deploy("no-rollback.yml") + "kill w2\nwait 1m\n" + &deploy("solution.yml");
+    let (_, grade) = sitting(&sandbox, "s1", &host_off);
+    let remarks = grade["remarks"].to_string();
+    assert_eq!((&grade["points"], &grade["trials"][0]["passed"]), (&json!(0), &json!(3)));
+    assert!(remarks.contains("not tried") && remarks.contains("w2"), "{remarks}");
+
+    let (_, grade) = sitting(&sandbox, "s2", &deploy("solution.yml").replace("yml notes", "yml app"));
+    let remarks = grade["remarks"].to_string();
+    assert!(remarks.contains("`app`") && remarks.contains("`notes`") && !remarks.contains("`web`"), "{remarks}");
+
+    sandbox.write("broken.yml", "services: [\n");
+    sitting(&sandbox, "s3", &deploy("no-rollback.yml"));
+    sitting(&sandbox, "s4", &deploy("broken.yml"));
+    sandbox.write("roster.csv", "Username,Grade,Maximum grade\ns3,,100\ns4,,100\n");
+    let output = sandbox.run("grade s3.rec s4.rec --roster roster.csv --out grades.csv --gradebook upload.csv", "");
+    let messages = output.stdout + &output.stderr;
+    assert!(compiled("(?m)^upload.csv: s3:.* 3 of 4").is_match(&messages), "{messages}");
+    assert!(compiled("(?m)^upload.csv: s4:.*yaml").is_match(&messages), "{messages}");
+}
