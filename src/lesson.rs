@@ -36,6 +36,7 @@ mod suggestions;
 mod text;
 mod translated;
 pub mod trial;
+mod way;
 
 use crate::engine::Duration;
 use crate::predicate::Condition;

@@ -38,11 +38,21 @@ lesson_todo_detach = `docker run` is attached to its container, so the step cann
 
 lesson_solution_wait = No more commands are needed. Press Enter to advance time.
 lesson_solution_again = The solution does not work from this state. Type `again` first, then run these commands:
-lesson_solution_back = The solution does not work here, even after `again`, because of an earlier change. Type `back` to return to the previous step. These are the commands for this step:
+lesson_way_back = The lesson's solution does not work here, even after `again`, because of an earlier change. Continue your own way, or type `back` { $times ->
+        [1] once
+       *[other] { $times } times
+    } to return to step { $number }, at no cost.
+lesson_way_unknown = The lesson's solution does not work from this state, even after `again` or `back`. Continue your own way, or start the lesson anew.
+lesson_way_spoiled = After your changes in this step, the lesson's solution for step { $number } no longer works. Type `again` to repeat this step without them, or press Enter to continue your own way.
+lesson_failed_go_back = This attempt failed, and `again` does not help, because of an earlier change. Type `back` { $times ->
+        [1] once
+       *[other] { $times } times
+    } to return to step { $number }, at no cost.
+lesson_todo_act = Waiting does not help here. Type `task` for the instructions, or `again` to restart the step.
 lesson_went_back = Returned to the start of step { $number }.
 lesson_no_way_back = The lesson is finished, so `back` no longer applies.
 lesson_alias_back = back
 lesson_done_differently = You met the goal, but this run differed from the experiment that the step describes. Type `again` to repeat it.
 lesson_not_scored = Not scored, because the experiment in the question did not take place.
 lesson_miss_after_image = Docker passes everything after the image to the container. Put `{ $option }` before `{ $image }`.
-lesson_setup_failed = This step could not be set up, probably because of an earlier change. Type `back` to repeat the previous step, at no cost.
+lesson_setup_failed = This step could not be set up.

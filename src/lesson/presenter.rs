@@ -12,6 +12,7 @@ use restart::{Restart, RevertedFiles};
 use std::sync::Arc;
 use unicode_width::UnicodeWidthStr;
 
+mod advice;
 mod classroom;
 mod course_files;
 mod difference;
@@ -103,6 +104,7 @@ pub struct LessonPresenter {
     trials_reported: Option<Time>,
     classroom: classroom::Classroom,
     reverted: RevertedFiles,
+    advice: Option<advice::Advice>,
 }
 
 impl LessonPresenter {
@@ -136,6 +138,7 @@ impl LessonPresenter {
             trials_reported: None,
             classroom: classroom::Classroom::default(),
             reverted: RevertedFiles::default(),
+            advice: None,
             next: Next::Command(format!("swarmlab learn {}", number + 1)),
         }
     }
@@ -381,8 +384,7 @@ impl LessonPresenter {
                 format!("{}\n{}", self.solution(timeline), self.completion_text(timeline))
             }
             "hint" | "h" => self.hint(timeline),
-            "goal" | "g" if self.has_panel() => self.show_goals(),
-            "goal" | "g" => self.goal(timeline),
+            "goal" | "g" => self.answer_goal(timeline),
             "task" | "t" if self.guidance().is_some() => self.render_step(timeline) + &self.rules_paragraph(),
             "task" | "t" => self.render_step(timeline),
             "solution" => self.solution(timeline),
@@ -442,6 +444,7 @@ impl LessonPresenter {
         }
         if self.position() != self.presented || self.early_loss(timeline) != self.presented_loss {
             self.responded_at = None;
+            self.review_ending(timeline);
             return Some(self.render_phase(timeline, false));
         }
         let seen = self.commands_seen;
@@ -480,14 +483,19 @@ impl LessonPresenter {
                 }
             }
             // In the terminal UI, time already advances.
-            Phase::Works if self.live => {}
+            Phase::Works if self.live => {
+                self.reconsider(timeline);
+                if self.has_panel() {
+                    return self.setback_text(timeline);
+                }
+            }
             // In plain mode, advance the time so that the student need not type `wait`.
             Phase::Works => {
                 let until = timeline.now() + IDLE_ADVANCE;
                 self.guide.work(timeline, until);
                 if self.guide.flow.phase() == Phase::Works {
                     let passed = self.message(t!(lesson_time_advanced, seconds = IDLE_ADVANCE.as_secs()));
-                    return format!("{passed}\n\n{}", self.goal(timeline));
+                    return format!("{passed}\n\n{}", self.answer_goal(timeline));
                 }
             }
             Phase::Over if self.next == Next::Offered => {
@@ -496,6 +504,7 @@ impl LessonPresenter {
             }
             Phase::Asks(_) | Phase::Broken | Phase::Over => {}
         }
+        self.review_ending(timeline);
         self.render_phase(timeline, false)
     }
 

@@ -95,15 +95,19 @@ impl Player {
         }
     }
 
+    /// Waits for the step to end, for at most its time limit.
+    pub(super) fn wait(&mut self) {
+        if let Some(step) = self.guide.flow.step().filter(|_| self.phase() == Phase::Works) {
+            let until = self.timeline.now() + step.within;
+            self.guide.work(&mut self.timeline, until);
+        }
+    }
+
     /// Types lines and waits for the step to end. The queries at the end are repeated once, as `goal` would ask.
     pub(super) fn play(&mut self, lines: &[Line]) {
         self.guide.return_to_prompt(&mut self.timeline);
         self.type_lines(lines);
-        let Some(within) = self.guide.flow.step().map(|step| step.within) else { return };
-        if self.phase() == Phase::Works {
-            let until = self.timeline.now() + within;
-            self.guide.work(&mut self.timeline, until);
-        }
+        self.wait();
         let queries = lines.iter().rposition(changes_something).map_or(0, |last| last + 1);
         for line in &lines[queries..] {
             if self.phase() == Phase::Works && !line.only_waits() {

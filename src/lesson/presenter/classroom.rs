@@ -4,6 +4,7 @@ use super::LessonPresenter;
 use crate::i18n::t;
 use crate::lesson::rehearsal::Player;
 use crate::lesson::suggestions::Suggestions;
+use crate::lesson::way::{Outlook, Way};
 use crate::lesson::{Line, Phase, seat};
 use crate::session::{Entry, Input, Marker, Timeline};
 use std::collections::BTreeSet;
@@ -113,8 +114,8 @@ impl LessonPresenter {
         rest.map(|line| self.interpolate(timeline, line)).collect()
     }
 
-    /// The line that the forward key enters: the next command, `solution` before the first of a challenge, `again` if the
-    /// step cannot be completed any more, or an empty line.
+    /// The line that the forward key enters: the next command, `solution` before the first of a challenge, `again` or
+    /// `back` if the step cannot be completed any more, or an empty line.
     pub(crate) fn forward_line(&self, timeline: &Timeline) -> String {
         let flow = &self.guide.flow;
         if self.is_blocked() {
@@ -135,9 +136,11 @@ impl LessonPresenter {
         if patient.phase() == Phase::Done || evaluator.lasts_until().is_some() {
             return String::new();
         }
-        match Player::branch(&self.guide, timeline).find_route() {
-            Some(_) => "solution".into(),
-            None => "again".into(),
+        match Outlook::of(&self.guide, timeline).way {
+            Way::Wait | Way::Withheld => String::new(),
+            Way::Commands(_) => "solution".into(),
+            Way::Again(_) | Way::Unknown => "again".into(),
+            Way::Back { .. } => "back".into(),
         }
     }
 }

@@ -2,12 +2,13 @@
 //! and whether the student should restart.
 
 use super::LessonPresenter;
+use super::advice::setback;
 use super::difference::{Difference, Expected, arguments, lab_command, option_after_image};
-use crate::i18n::{Text, t};
+use crate::i18n::Text;
 use crate::lesson::rehearsal::Player;
 use crate::lesson::{Phase, seat};
 use crate::session::shell::{LabCommand, lab_command as parse_lab_command, parse_script};
-use crate::session::{CompletedCommand, Timeline, is_read_only_program};
+use crate::session::{CompletedCommand, Timeline, is_read_only_line, is_read_only_program};
 use crate::shell::syntax::List;
 
 impl LessonPresenter {
@@ -24,13 +25,13 @@ impl LessonPresenter {
         }
         let (step, evaluator) = (flow.step()?, flow.evaluator()?);
         let commands = session.done_since(seen.max(evaluator.start().done())).iter();
-        let commands: Vec<&CompletedCommand> = commands
-            .map(|command| &**command)
-            .filter(|command| command.terminal == learner && is_of_interest(command))
-            .collect();
-        if commands.is_empty() || evaluator.lasts_until().is_some() {
+        let commands = commands.map(|command| &**command).filter(|command| command.terminal == learner);
+        let (commands, others): (Vec<&CompletedCommand>, Vec<_>) = commands.partition(|it| is_of_interest(it));
+        let has_changed_hosts = others.into_iter().any(changes_hosts);
+        if (commands.is_empty() && !has_changed_hosts) || evaluator.lasts_until().is_some() {
             return None;
         }
+        let is_challenge = step.challenge;
         let expected = self.expected_commands(timeline);
         let (mut differences, mut has_strayed, mut has_failed) = (Vec::new(), false, false);
         for typed in commands {
@@ -57,20 +58,20 @@ impl LessonPresenter {
             }
         }
         differences.dedup_by_key(|text| text.render(self.locale));
-        // Each of these has a better way out than restarting the step. So has a challenge, which has many solutions.
+        // Each of these has a better way out than restarting the step.
         let has_second_swarm = self.second_swarm(timeline).is_some();
         let too_early = if has_failed && !has_second_swarm { self.came_too_early(timeline) } else { None };
-        let is_stuck = (has_strayed || has_failed)
-            && !(has_second_swarm || too_early.is_some() || step.challenge)
-            && Player::branch(&self.guide, timeline).find_route().is_none();
+        let may_be_stuck = (has_strayed || has_failed || has_changed_hosts) && !has_second_swarm && too_early.is_none();
+        let way_back = if may_be_stuck { setback(&self.reconsider(timeline).way) } else { None };
         if has_failed
-            && is_stuck
+            && way_back.is_some()
+            && !is_challenge
             && let Some(cause) = session.cause_of_last_error()
         {
             differences.insert(0, cause);
         }
-        differences.extend(too_early.or_else(|| is_stuck.then(|| t!(lesson_miss_stuck))));
-        if differences.is_empty() && !has_strayed && !(has_failed && (has_second_swarm || step.challenge)) {
+        differences.extend(too_early.or(way_back));
+        if differences.is_empty() && !has_strayed && !(has_failed && (has_second_swarm || is_challenge)) {
             // The notice about a stalled command must not outlast it.
             return (self.live && self.stall_checked == Some(seen)).then(|| self.task(timeline));
         }
@@ -85,7 +86,7 @@ impl LessonPresenter {
     }
 
     /// A copy of the lesson after `again`.
-    fn restarted(&self, timeline: &Timeline) -> Option<Player> {
+    pub(super) fn restarted(&self, timeline: &Timeline) -> Option<Player> {
         let mut player = Player { timeline: timeline.clone(), guide: self.guide.clone() };
         player.restart()?;
         Some(player)
@@ -123,6 +124,11 @@ impl LessonPresenter {
 fn is_of_interest(command: &CompletedCommand) -> bool {
     let is_docker = command.words.first().is_some_and(|program| program == "docker");
     is_docker || (!command.succeeded() && lab_command(&command.words).is_some())
+}
+
+/// Whether a command other than Docker's may have changed the lab, as `boot` and `systemctl` do.
+fn changes_hosts(command: &CompletedCommand) -> bool {
+    command.succeeded() && !is_read_only_line(&command.words.join(" "))
 }
 
 fn collect_expected(list: &List, host: &mut Option<String>, expected: &mut Vec<Expected>) {

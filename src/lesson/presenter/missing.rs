@@ -1,15 +1,29 @@
 //! Describes the unmet conditions of a step in the student's language.
 
 use super::LessonPresenter;
+use super::advice::setback;
 use super::goals::{current_value, sentence, value_goal};
 use crate::docker::command_named;
 use crate::i18n::{ToText, t};
+use crate::lesson::way::Outlook;
 use crate::lesson::{Phase, StepEvaluator};
 use crate::predicate::UnmetCondition;
 use crate::session::Timeline;
 
 impl LessonPresenter {
-    /// Lists the conditions that are still unmet.
+    /// Responds to `goal`. Time may have passed, so the ways are tried anew.
+    pub(super) fn answer_goal(&mut self, timeline: &Timeline) -> String {
+        if self.gives_advice() {
+            self.reconsider(timeline);
+        }
+        if !self.has_panel() {
+            return self.goal(timeline);
+        }
+        self.show_goals();
+        if self.gives_advice() { self.setback_text(timeline) } else { String::new() }
+    }
+
+    /// Lists the conditions that are still unmet, and says how to go on.
     pub fn goal(&self, timeline: &Timeline) -> String {
         if self.has_panel() {
             return String::new();
@@ -30,8 +44,20 @@ impl LessonPresenter {
                 format!("{}\n", self.message(t!(lesson_todo_trials)))
             }
             list if list.is_empty() => format!("{}\n", self.message(t!(lesson_todo_stable))),
-            list => format!("{list}\n{}\n", self.message(t!(lesson_todo_footer))),
+            list => self.with_advice(timeline, &list),
         }
+    }
+
+    fn with_advice(&self, timeline: &Timeline, goals: &str) -> String {
+        let outlook = self.known_outlook(timeline).cloned().unwrap_or_else(|| Outlook::of(&self.guide, timeline));
+        let advice = match setback(&outlook.way) {
+            // The pane is read from its first page, and plain text from its end.
+            Some(setback) if self.live => return format!("{}\n\n{goals}", self.message(setback)),
+            Some(setback) => setback,
+            None if outlook.waiting_helps => t!(lesson_todo_footer),
+            None => t!(lesson_todo_act),
+        };
+        format!("{goals}\n{}\n", self.message(advice))
     }
 
     /// The unmet conditions as a list, followed by what the cluster is still doing. Empty if all are met.

@@ -94,16 +94,18 @@ impl LessonPresenter {
         let live = std::mem::replace(&mut self.live, false);
         let text = self.solution(timeline);
         self.live = live;
-        let Some((introduction, listing)) = text.split_once('\n') else { return text };
+        // Advice without commands applies only to the present, so it is a response.
+        let Some((introduction, listing)) = text.split_once('\n').filter(|(_, listing)| !listing.is_empty()) else {
+            return text;
+        };
         let commands = steps(listing).into_iter().map(|command| command.trim().to_owned()).collect();
         let solution = Solution { shown_at: self.solution_key(), introduction: introduction.to_owned(), commands };
         self.panel.get_or_insert_default().solution = Some(solution);
         String::new()
     }
 
-    pub(super) fn show_goals(&mut self) -> String {
+    pub(super) fn show_goals(&mut self) {
         self.panel.get_or_insert_default().goal_requests += 1;
-        String::new()
     }
 
     fn solution_key(&self) -> (Option<usize>, bool) {
@@ -291,7 +293,9 @@ impl LessonPresenter {
         let done = Block::note(Tone::Success, self.text(t!(panel_step_done)), self.prose(&self.done_text(timeline)));
         let predictions = outcomes(&self.guide.flow, &self.lesson_text);
         let predictions = predictions.flat_map(|(text, chosen, actual)| self.outcome_blocks(&text, chosen, actual));
-        [done].into_iter().chain(predictions).collect()
+        let warning = self.spoil_warning(timeline);
+        let warning = warning.map(|text| Block::note(Tone::Hint, String::new(), self.prose(&self.text(text))));
+        warning.into_iter().chain([done]).chain(predictions).collect()
     }
 
     fn outcome_blocks(&self, prediction: &PredictionText, chosen: &str, actual: Option<&str>) -> Vec<Block> {

@@ -1,11 +1,12 @@
 //! Shows how a step ended, and the help on the way there: hints and the solution.
 
+use super::advice::setback;
 use super::{LessonPresenter, outcomes};
 use crate::i18n::{Text, t};
 use crate::lesson::keep::Keep;
 use crate::lesson::options::Guidance;
-use crate::lesson::rehearsal::Player;
-use crate::lesson::{Phase, answer};
+use crate::lesson::way::Way;
+use crate::lesson::{Line, Phase, answer};
 use crate::session::Timeline;
 
 impl LessonPresenter {
@@ -82,34 +83,27 @@ impl LessonPresenter {
     }
 
     /// Shows the commands that complete the step from the current state, or says how far the student must go back.
+    /// Only commands count as help.
     pub(super) fn solution(&mut self, timeline: &mut Timeline) -> String {
         let Some(step) = self.guide.flow.step().cloned() else { return String::new() };
         if step.withholds_solution() {
             return format!("{}\n", self.message(t!(lesson_solution_withheld)));
         }
+        let is_free = matches!(self.guidance(), Some(Guidance::New | Guidance::Faded));
         let (head, commands) = match self.guide.flow.phase() {
-            // After the step is done, the solution is shown as an alternative.
-            Phase::Done => (t!(lesson_solution), self.commands(timeline, &step.solution)),
-            Phase::Works | Phase::Broken => match Player::branch(&self.guide, timeline).find_route() {
-                Some(route) if route.lines.is_empty() => (t!(lesson_solution_wait), String::new()),
-                Some(route) => {
-                    self.remember_solution(timeline, &route.lines);
-                    (t!(lesson_solution), self.commands(timeline, &route.lines))
+            Phase::Works | Phase::Broken => match self.reconsider(timeline).way {
+                Way::Commands(lines) => {
+                    self.remember_solution(timeline, &lines);
+                    (t!(lesson_solution), self.commands(timeline, &lines))
                 }
-                None => {
-                    let mut player = Player { timeline: timeline.clone(), guide: self.guide.clone() };
-                    match player.restart_and_find_route() {
-                        Some(route) => {
-                            let restarted = Self { guide: player.guide, ..self.clone() };
-                            (t!(lesson_solution_again), restarted.commands(&player.timeline, &route.lines))
-                        }
-                        None => (t!(lesson_solution_back), self.commands(timeline, &step.solution)),
-                    }
+                Way::Again(lines) if is_free || self.is_demonstration() => {
+                    (t!(lesson_solution_again), self.commands_after_restart(timeline, &lines))
                 }
+                way => return format!("{}\n", self.message(setback(&way).unwrap_or_else(|| t!(lesson_solution_wait)))),
             },
+            // After the step is done, the solution is shown as an alternative.
             _ => (t!(lesson_solution), self.commands(timeline, &step.solution)),
         };
-        let is_free = matches!(self.guidance(), Some(Guidance::New | Guidance::Faded));
         if is_free || self.guide.flow.phase() == Phase::Done {
             return format!("{}\n{commands}", self.message(head));
         }
@@ -118,10 +112,14 @@ impl LessonPresenter {
         format!("{}\n{commands}", self.message(head))
     }
 
+    fn commands_after_restart(&self, timeline: &Timeline, lines: &[Line]) -> String {
+        let Some(player) = self.restarted(timeline) else { return String::new() };
+        Self { guide: player.guide, ..self.clone() }.commands(&player.timeline, lines)
+    }
+
     /// Says that the attempt failed, and names what was lost or the rule that was violated.
     pub(super) fn violation_text(&self, timeline: &Timeline) -> String {
-        let head = if self.is_demonstration() { t!(lesson_off_script) } else { t!(lesson_failed) };
-        let mut text = format!("{}\n", self.message(head));
+        let mut text = format!("{}\n", self.message(self.failure_heading(timeline)));
         let Some(evaluator) = self.guide.flow.evaluator() else { return text };
         let Some((at, rule, observed)) = &evaluator.broken else { return text };
         let mut reasons: Vec<String> = evaluator.losses().iter().map(|loss| loss.render(self.locale)).collect();
@@ -162,6 +160,11 @@ impl LessonPresenter {
             outcomes(&self.guide.flow, &self.lesson_text)
                 .map(|(prediction, chosen, right)| self.outcome(&prediction, chosen, right)),
         );
-        text + &self.plain_footer(t!(lesson_continue))
+        match self.spoil_warning(timeline) {
+            // The pane is read from its first page, and plain text from its end.
+            Some(warning) if self.live => format!("{}\n\n{text}", self.message(warning)),
+            Some(warning) => format!("{text}\n{}\n", self.message(warning)),
+            None => text + &self.plain_footer(t!(lesson_continue)),
+        }
     }
 }

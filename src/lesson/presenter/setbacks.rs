@@ -2,6 +2,7 @@
 //! that comes too early, and one that never ends.
 
 use super::LessonPresenter;
+use super::advice::setback;
 use crate::docker::command_named;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
@@ -68,11 +69,11 @@ impl LessonPresenter {
     }
 
     /// Says so if a command of the step's fault has failed, and the solution no longer works.
-    pub(super) fn failed_setup(&self, timeline: &Timeline) -> Option<String> {
+    pub(super) fn failed_setup(&mut self, timeline: &Timeline) -> Option<String> {
         let commands = timeline.present().done_since(self.guide.flow.evaluator()?.start().done());
         commands.iter().find(|command| command.terminal == self.guide.teacher && !command.succeeded())?;
-        let is_stuck = Player::branch(&self.guide, timeline).find_route().is_none();
-        is_stuck.then(|| format!("{}\n\n", self.message(t!(lesson_setup_failed))))
+        let way_back = setback(&self.reconsider(timeline).way)?;
+        Some(format!("{}\n\n", self.message(Text::join([t!(lesson_setup_failed), way_back], " "))))
     }
 
     /// Says how long to wait, if the student's last line failed and would succeed after a pause.
@@ -123,10 +124,10 @@ impl LessonPresenter {
         Some(format!("{}\n\n{}\n", self.message(t!(lesson_stalled, name)), self.wrapped(&error)))
     }
 
-    /// Whether the student has begun the step and run all its suggestions, so that its goals matter more than its text.
-    pub(crate) fn is_past_instructions(&self, timeline: &Timeline) -> bool {
+    /// Whether the student has run a command in this step.
+    pub(crate) fn has_begun(&self, timeline: &Timeline) -> bool {
         let (session, learner) = (timeline.present(), self.guide.learner);
         let since = self.guide.flow.evaluator().map_or(session.done(), |evaluator| evaluator.start().done());
-        session.done_since(since).iter().any(|command| command.terminal == learner) && self.offer(timeline).is_none()
+        session.done_since(since).iter().any(|command| command.terminal == learner)
     }
 }

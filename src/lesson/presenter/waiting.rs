@@ -20,7 +20,7 @@ impl LessonPresenter {
     /// When the step will be done if the student only waits. `None` if it will not, or has suggestions left.
     pub(crate) fn completion_by_waiting(&self, timeline: &Timeline) -> Option<Time> {
         let flow = &self.guide.flow;
-        if self.is_incident() || flow.phase() != Phase::Works || !self.is_past_instructions(timeline) {
+        if !self.gives_advice() || !self.has_begun(timeline) || self.offer(timeline).is_some() {
             return None;
         }
         // The rehearsal is costly, so it is not repeated for each query with which a student explores a challenge.
@@ -29,8 +29,7 @@ impl LessonPresenter {
         if step.challenge && is_read_only_line(&last.words.join(" ")) {
             return None;
         }
-        let mut player = Player::branch(&self.guide, timeline);
-        player.guide.work(&mut player.timeline, timeline.now() + step.within);
+        let player = Player::branch(&self.guide, timeline).after_waiting();
         if player.phase() == Phase::Done {
             return Some(player.timeline.now());
         }

@@ -5,6 +5,7 @@ use crate::lesson::keep::{Inventory, Kind};
 use crate::lesson::rehearsal::{Player, changes_something};
 use crate::lesson::{Line, Step, seat};
 use crate::observe::{View, WorldView};
+use crate::session::keyboard::is_fault_line;
 use crate::swarm::world::DaemonState;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,6 +18,9 @@ const MAX_FREE_HOSTS: usize = 2;
 
 /// How many replicas a detour adds to a service.
 const EXTRA_REPLICAS: u64 = 3;
+
+/// Ends every fault of the lab.
+const REPAIR: &str = "heal all";
 
 /// The courses in which a flaw is an error. Each release keeps passing the courses that the one before it passed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,6 +73,43 @@ pub(super) fn detours(step: &Step, before: &Player, player: &Player) -> Vec<Deto
     all.extend(with_misspelt_image(&solution).map(Detour::advisory));
     all.extend(second_swarms(player).into_iter().map(Detour::advisory));
     all
+}
+
+/// The detours after which a student may need the lesson's advice: repairing the step's own fault, and correcting an update
+/// with a second one.
+pub(super) fn corrections(step: &Step) -> Vec<Detour> {
+    let solution: Vec<&str> = step.solution.iter().map(Line::source).collect();
+    let mut all = Vec::new();
+    if step.fault.is_some() {
+        all.push(Detour::advisory([REPAIR]));
+    }
+    for (at, line) in solution.iter().enumerate() {
+        let (before, filled) = (&solution[..at], step.solution[at].filled_with("x"));
+        if is_fault_line(&filled) && !filled.starts_with("heal") && !filled.starts_with("boot") {
+            all.push(Detour::advisory(before.iter().chain([line, &REPAIR])));
+        }
+        if line.starts_with("docker service update ") {
+            let misspelt = with_misspelt_image(&[line]).and_then(|mut lines| lines.pop());
+            for mistake in misspelt.into_iter().chain(without_last_option(line)) {
+                all.push(Detour::advisory(before.iter().copied().chain([mistake.as_str(), *line])));
+            }
+        }
+    }
+    all
+}
+
+/// An update without its last option, if that has a plain value and is not the only one with a value.
+fn without_last_option(line: &str) -> Option<String> {
+    if line.contains(['\'', '"', '@', '$', '\n']) {
+        return None;
+    }
+    let mut words: Vec<&str> = line.split_whitespace().collect();
+    // The last word is the service.
+    let has_value = |at: &usize| words[*at].starts_with("--") && !words[at + 1].starts_with('-');
+    let options: Vec<usize> = (0..words.len().saturating_sub(2)).filter(has_value).collect();
+    let [_, .., last] = options[..] else { return None };
+    words.drain(last..last + 2);
+    Some(words.join(" "))
 }
 
 /// Repeats what each of the `earlier` steps has taught, before the next one is entered.

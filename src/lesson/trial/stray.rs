@@ -3,10 +3,11 @@
 //! The verdicts do not depend on what the lesson declares. Each detour is compared with the reference run, in which the
 //! student types only the solutions, because that is the run which the lesson's text describes.
 
-use super::detour::{Detour, Scope, detours, repetitions};
+use super::detour::{Detour, Scope, corrections, detours, repetitions};
 use crate::i18n::Locale;
 use crate::lesson::keep::{Inventory, Kind, Loss};
 use crate::lesson::rehearsal::{Player, changes_something};
+use crate::lesson::way::{Outlook, Way, spoiled_step};
 use crate::lesson::{Guide, Lesson, LessonText, Line, Phase, Problem, Step, StepEvaluator};
 use crate::observe::{View, WorldView};
 use crate::session::{Session, is_read_only_line};
@@ -70,6 +71,11 @@ pub fn try_detours(lesson: &Arc<Lesson>, texts: &[&LessonText]) -> DetourReport 
             report.played += 1;
             let trial = Trial { lesson, texts, references: &references, index, detour: &detour };
             report.findings.extend(trial.run(&mut restarts[usize::from(detour.is_early)]).err().map(|found| *found));
+        }
+        for detour in corrections(step) {
+            report.played += 1;
+            let trial = Trial { lesson, texts, references: &references, index, detour: &detour };
+            report.findings.extend(trial.follow_advice().err().map(|found| *found));
         }
         if !step.suggested.is_empty() {
             report.played += 1;
@@ -214,6 +220,37 @@ impl Trial<'_> {
         }
         *restart_works |= is_usual;
         Ok(())
+    }
+
+    /// Takes the detour, and then does what the lesson advises until it is over.
+    fn follow_advice(&self) -> Verdict {
+        let mut player = self.references[self.index].begun.clone();
+        player.type_lines(&self.detour.lines);
+        // Each step is entered and solved at most twice: before and after one way back.
+        for _ in 0..=4 * self.references.len() {
+            let Player { timeline, guide } = &mut player;
+            match guide.flow.phase() {
+                Phase::Over => return Ok(()),
+                Phase::Done if spoiled_step(guide, timeline).is_some() => drop(player.restart()),
+                Phase::Intro | Phase::Asks(_) | Phase::Ready | Phase::Done => player.begin_step(),
+                Phase::Works | Phase::Broken => match Outlook::of(guide, timeline).way {
+                    Way::Wait => player.wait(),
+                    Way::Commands(lines) => player.play(&lines),
+                    Way::Again(_) => drop(player.restart()),
+                    Way::Back { times, .. } => (0..times).for_each(|_| drop(guide.back(timeline))),
+                    Way::Withheld => return Ok(()),
+                    Way::Unknown => break,
+                },
+            }
+        }
+        let index = player.guide.flow.step_index().unwrap_or(self.index);
+        let message = "the lesson's advice does not lead to its end".to_owned();
+        Err(self.finding(
+            index,
+            Flaw::DeadEnd,
+            message,
+            "relax `check`, or make the attempt fail with `keep` or `never`",
+        ))
     }
 
     /// Plays a solution that no longer works. The attempt must fail, so that the student knows to restart.

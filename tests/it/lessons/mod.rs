@@ -1,5 +1,6 @@
 //! Lessons: the bundled solutions work, sessions can be resumed, and grades match what was done.
 
+mod advice;
 mod authoring;
 mod between_steps;
 mod challenges;

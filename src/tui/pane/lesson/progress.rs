@@ -49,20 +49,21 @@ impl LessonPane {
         if self.presenter.guide.flow.phase() != Phase::Works || timeline.is_past() {
             return true;
         }
-        let goal = self.presenter.goal(timeline);
         match before {
             // Give the injected fault time to take effect.
             Phase::Ready => self.wait_until = Some(timeline.now() + Duration::from_secs(1)),
             // Show the unmet conditions while waiting.
             Phase::Works if text.trim().is_empty() => {
                 self.wait_until = Some(timeline.now() + IDLE_ADVANCE);
-                if self.presenter.is_faded() || self.presenter.is_past_instructions(timeline) {
-                    self.pages.set_text(goal.clone());
+                let presenter = &self.presenter;
+                let needs_goal = presenter.is_faded() || presenter.has_begun(timeline) || presenter.is_stuck(timeline);
+                if needs_goal && !presenter.has_panel() {
+                    self.pages.set_text(presenter.goal(timeline));
                 }
             }
             _ => {}
         }
-        self.pages.shows_goal = self.pages.text == goal;
+        self.pages.shows_goal = self.presenter.is_goal_text(timeline, &self.pages.text);
         true
     }
 
@@ -96,7 +97,7 @@ impl LessonPane {
         if let Some(feedback) = self.presenter.take_feedback(timeline) {
             self.show_feedback(&feedback);
         } else if self.pages.shows_goal {
-            self.pages.text = self.presenter.goal(timeline);
+            self.pages.text = self.presenter.live_goal(timeline);
         } else if resized {
             self.show_step(timeline);
         }

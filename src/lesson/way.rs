@@ -1,0 +1,156 @@
+//! Answers "how do I go on?" by trying each way on a copy of the lesson: waiting, the step's commands, `again` and `back`.
+
+use super::rehearsal::{Player, Route};
+use super::{Guide, Line, Phase};
+use crate::session::{Input, Marker, Timeline, is_read_only_line};
+
+/// The cheapest way that has completed the step on a copy.
+#[derive(Clone, Debug)]
+pub(super) enum Way {
+    Wait,
+    /// The solution, or the part of it that is left to do.
+    Commands(Vec<Line>),
+    /// `again`, and then these commands.
+    Again(Vec<Line>),
+    /// `back`, this many times, and then the solutions from the step with this index.
+    Back {
+        times: usize,
+        step: usize,
+    },
+    /// Waiting is not enough, and the step has no solution to try.
+    Withheld,
+    /// None of the ways works. The student may still know another.
+    Unknown,
+}
+
+/// How a student can complete the step that is in progress or has failed.
+#[derive(Clone, Debug)]
+pub(super) struct Outlook {
+    pub way: Way,
+    /// Waiting meets at least one more goal, or must precede the commands.
+    pub waiting_helps: bool,
+}
+
+impl Outlook {
+    pub(super) fn of(guide: &Guide, timeline: &Timeline) -> Self {
+        let Some(step) = guide.flow.step() else { return Self { way: Way::Unknown, waiting_helps: false } };
+        let now = Player::branch(guide, timeline);
+        let waited = now.after_waiting();
+        if waited.phase() == Phase::Done {
+            return Self { way: Way::Wait, waiting_helps: true };
+        }
+        let waiting_helps = waited.has_progressed_since(&now);
+        if step.withholds_solution() {
+            return Self { way: Way::Withheld, waiting_helps };
+        }
+        if now.phase() == Phase::Works
+            && let Some(route) = now.find_route()
+        {
+            return Self { way: Way::Commands(route.lines), waiting_helps };
+        }
+        match waited.find_route_after_pause() {
+            Some(route) => Self { way: Way::Commands(route.lines), waiting_helps: true },
+            None => Self { way: way_back(guide, timeline).unwrap_or(Way::Unknown), waiting_helps: false },
+        }
+    }
+}
+
+/// Tries `again`, and then `back` to one earlier step after another.
+fn way_back(guide: &Guide, timeline: &Timeline) -> Option<Way> {
+    let current = guide.flow.step_index()?;
+    let mut player = Player { timeline: timeline.clone(), guide: guide.clone() };
+    let mut restarted = player.clone();
+    restarted.restart()?;
+    if let Ok(lines) = restarted.solve_through(current) {
+        return Some(Way::Again(lines));
+    }
+    // From the first step, `back` also reverts what was typed during the introduction.
+    for times in 1..=current + 1 {
+        player.guide.back(&mut player.timeline).ok()?;
+        if player.solve_through(current).is_ok() {
+            return Some(Way::Back { times, step: player.guide.flow.step_index()? });
+        }
+    }
+    None
+}
+
+/// The index of a later step whose solution fails because of how the student has completed this one, and works after `again`.
+///
+/// It looks as far as the next step that changes the cluster. The steps after that would delay the answer, and
+/// [`Outlook`] still finds their way back.
+pub(super) fn spoiled_step(guide: &Guide, timeline: &Timeline) -> Option<usize> {
+    if guide.flow.phase() != Phase::Done || guide.flow.has_early_losses() || !has_made_own_changes(guide, timeline) {
+        return None;
+    }
+    let later = guide.flow.lesson.steps.iter().enumerate().skip(guide.flow.step_index()? + 1);
+    let mut later = later.take_while(|(_, step)| !step.withholds_solution());
+    let (last, _) = later
+        .find(|(_, step)| step.fault.is_some() || step.solution.iter().any(super::rehearsal::changes_something))?;
+    let spoiled = Player::branch(guide, timeline).solve_through(last).err()?;
+    let mut restarted = Player { timeline: timeline.clone(), guide: guide.clone() };
+    restarted.restart()?;
+    restarted.solve_through(last).is_ok().then_some(spoiled)
+}
+
+/// Whether a line of the student has changed something in this step, beyond one run of each line of the solution.
+fn has_made_own_changes(guide: &Guide, timeline: &Timeline) -> bool {
+    let (Some(step), Some(evaluator)) = (guide.flow.step(), guide.flow.evaluator()) else { return false };
+    let session = timeline.present();
+    let mut unused = Vec::from_iter(&step.solution);
+    for (index, entry) in session.inputs().iter().enumerate().skip(evaluator.start().inputs().len()) {
+        let Input::Typed { terminal, text } = &entry.input else { continue };
+        let text = Marker::strip_all(text);
+        if *terminal == guide.teacher || is_read_only_line(text) || session.had_no_effect(index) {
+            continue;
+        }
+        let Some(at) = unused.iter().position(|line| line.matches(text)) else { return true };
+        unused.remove(at);
+    }
+    false
+}
+
+impl Player {
+    /// A copy on which the step's time limit has passed, unless the step has ended sooner.
+    pub(super) fn after_waiting(&self) -> Self {
+        let mut copy = Self::branch(&self.guide, &self.timeline);
+        copy.wait();
+        copy
+    }
+
+    fn has_progressed_since(&self, earlier: &Self) -> bool {
+        let (Some(now), Some(then)) = (self.guide.flow.evaluator(), earlier.guide.flow.evaluator()) else {
+            return false;
+        };
+        let (present, past) = (self.timeline.present(), earlier.timeline.present());
+        self.phase() == Phase::Works
+            && (now.lacks(present).len() < then.lacks(past).len()
+                || (now.lacks_only_queries(present) && !then.lacks_only_queries(past))
+                || now.failed_trials_at() > then.failed_trials_at())
+    }
+
+    /// The route from the result of [`Self::after_waiting`], preceded by that wait.
+    fn find_route_after_pause(&self) -> Option<Route> {
+        let step = self.guide.flow.step().filter(|_| self.phase() == Phase::Works)?;
+        let mut route = self.find_route().filter(|route| !route.lines.is_empty())?;
+        route.lines.insert(0, Line::parse(&format!("wait {}", step.within)).ok()?);
+        Some(route)
+    }
+
+    /// Plays the solutions on a copy, up to that of the step with the index `last`. Returns the lines that completed
+    /// the first of those steps, or the index of the step that failed.
+    fn solve_through(&self, last: usize) -> Result<Vec<Line>, usize> {
+        let mut player = Self::branch(&self.guide, &self.timeline);
+        let mut first = None;
+        loop {
+            player.begin_step();
+            let index = player.guide.flow.step_index().ok_or(last)?;
+            let route = player.find_route().or_else(|| player.after_waiting().find_route_after_pause());
+            let Route { lines, end } = route.ok_or(index)?;
+            let lines = first.take().unwrap_or(lines);
+            if index >= last {
+                return Ok(lines);
+            }
+            (player, first) = (end, Some(lines));
+        }
+    }
+}
