@@ -209,8 +209,12 @@ impl Report<'_> {
     }
 
     fn availability_text(&self, outcome: &Outcome, column: Column) -> String {
-        if self.results.basis(outcome, column) == Some(Basis::WaitsForNode) {
-            return WAITS.into();
+        let measured = match &outcome.cause {
+            Some(store) if outcome.is_assumed => Outcome { service: store.clone(), cause: None, ..outcome.clone() },
+            _ => outcome.clone(),
+        };
+        if self.results.basis(&measured, column) == Some(Basis::WaitsForNode) {
+            return format!("{WAITS}{}", mark(outcome));
         }
         let time = self.outage_text(outcome, column).map(|time| format!(" {time}")).unwrap_or_default();
         format!("{}{time}{}", outcome.effect.words(), mark(outcome))

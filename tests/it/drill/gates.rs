@@ -78,7 +78,8 @@ fn a_caller_gets_the_outage_of_its_database_in_the_grid_and_nowhere_else() {
     let stack = case("caller.yml");
     let assumed = outline(&prepare(&[("stack.yml", &stack)]), &only, 1);
     let (api, db) = (row(&assumed, "api"), row(&assumed, "db"));
-    assert_eq!(api, ["stays down*".to_owned(), format!("{}*", db[1]), "stays down*".to_owned()]);
+    assert_eq!(db[0], "waits for node");
+    assert_eq!(api, Vec::from_iter(db.iter().map(|cell| format!("{cell}*"))));
     assert!(assumed["grid"]["notes"].to_string().contains("Assumed"), "{}", assumed["text"]);
     assert!(!assumed["json"]["caveats"].to_string().contains("api to db"));
 

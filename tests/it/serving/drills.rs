@@ -66,7 +66,8 @@ fn what_the_drill_cannot_know_fails_nothing_and_is_named() {
     }
     assert_eq!(ids(&deployed(&nginx, lazy)), ["proxy not-serving"]);
     let text = cases("headline").ok("drill sound-traefik-alone.yml --only update --seeds 1..1 --strict", "");
-    assert!(text.lines().next().unwrap().contains("proxy"), "{text}");
+    assert!(text.lines().next().unwrap().contains("untested"), "{text}");
+    assert!(text.lines().any(|line| line.starts_with("Not tested") && line.contains(": proxy")), "{text}");
 }
 
 #[test]
