@@ -17,7 +17,7 @@ tools_use_block = use `block HOST PORT` and `unblock HOST PORT`, or `ufw`
 tools_use_nc = test a port with `nc -zv HOST PORT`
 tools_use_stats = use `docker stats --no-stream` for the containers, or `docker info` for the host's CPUs and memory
 tools_use_inspect = `docker inspect -f '{"{{"}.State.OOMKilled{"}}"}' CONTAINER` shows whether a container ran out of memory
-tools_use_journal = a full disk shows in `journalctl -u docker`
+tools_use_journal = `journalctl -u docker` shows the tasks that a full disk has rejected
 tools_use_date = `{ $feature }` is not modelled; `date` shows the host's clock
 tools_use_link = use `link HOST latency=200ms loss=5%` and `link HOST ok`
 tools_ufw_scope = ufw filters only ssh, the Docker API and Swarm's own ports, including connections that are already open; ports that Docker publishes bypass it, as on a real host

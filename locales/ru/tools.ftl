@@ -17,7 +17,7 @@ tools_use_block = используйте `block HOST PORT` и `unblock HOST PORT
 tools_use_nc = проверьте порт командой `nc -zv HOST PORT`
 tools_use_stats = `docker stats --no-stream` покажет контейнеры, `docker info` — процессоры и память хоста
 tools_use_inspect = `docker inspect -f '{"{{"}.State.OOMKilled{"}}"}' CONTAINER` покажет, закончилась ли у контейнера память
-tools_use_journal = заполненный диск виден в `journalctl -u docker`
+tools_use_journal = `journalctl -u docker` покажет задачи, отклонённые из-за заполненного диска
 tools_use_date = `{ $feature }` не моделируется; часы хоста покажет `date`
 tools_use_link = используйте `link HOST latency=200ms loss=5%` и `link HOST ok`
 tools_ufw_scope = ufw фильтрует только ssh, Docker API и собственные порты Swarm, включая уже открытые соединения; порты, опубликованные Docker, обходят его, как на настоящем хосте

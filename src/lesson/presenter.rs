@@ -29,11 +29,13 @@ mod setbacks;
 mod submission;
 mod trials;
 mod waiting;
+mod wrapping;
 
 pub(crate) use goals::field_labels;
 pub(super) use incident::Dialogue;
 pub(crate) use panel::{PANEL_WIDTH, Panel};
 pub(crate) use trials::{OpenTrial, TrialInput};
+pub use wrapping::wrap;
 
 /// Default text width, in columns.
 const DEFAULT_WIDTH: usize = 78;
@@ -576,31 +578,4 @@ pub fn outcomes<'a>(
 /// The letter of an option: `a`.
 pub fn letter(index: usize) -> char {
     (b'a'..=b'z').nth(index).map_or('?', char::from)
-}
-
-/// Wraps text to `width` columns.
-pub fn wrap(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for (number, paragraph) in text.trim().split("\n\n").enumerate() {
-        if number > 0 {
-            lines.push(String::new());
-        }
-        let words: Vec<&str> = paragraph.split_whitespace().flat_map(|word| split_word(word, width)).collect();
-        lines.extend(crate::wrap::fill(&words.join(" "), width, 0));
-    }
-    lines
-}
-
-/// Splits a word that is wider than `width`.
-fn split_word(word: &str, width: usize) -> Vec<&str> {
-    let (mut pieces, mut rest) = (Vec::new(), word);
-    while rest.width() > width.max(1) {
-        let fits = |at: &usize| rest[..*at].width() <= width.max(1);
-        let end = rest.char_indices().map(|(at, _)| at).skip(1).take_while(fits).last().unwrap_or(rest.len());
-        let (piece, more) = rest.split_at(end);
-        pieces.push(piece);
-        rest = more;
-    }
-    pieces.push(rest);
-    pieces
 }

@@ -130,6 +130,9 @@ impl StepTrials {
     /// Names a rollback, the failed trials, or the error of a rejected file. If the attempt has no `points`, trials that never ran
     /// are explained too.
     pub(super) fn remark(&self, points: u32, locale: Locale) -> Option<String> {
+        if let (None, Some(error)) = (self.passed, self.deployment_error()) {
+            return Some(t!(grade_trials_not_run, obstacles = error).render(locale));
+        }
         let mut sentences = vec![self.summary().render(locale)];
         sentences.extend(self.undeployed.iter().cloned());
         sentences.extend(self.results.iter().filter_map(|row| row.account.first().cloned()));

@@ -90,6 +90,14 @@ impl LessonPresenter {
         self.known_outlook(timeline).is_some_and(|outlook| setback(&outlook.way).is_some())
     }
 
+    /// Whether the student needed `again` or `back` when the ways were last tried in this step.
+    pub(super) fn was_stuck(&self) -> bool {
+        match self.advice.as_ref().filter(|advice| advice.position == self.position()).map(|advice| &advice.finding) {
+            Some(Finding::Outlook(outlook)) => setback(&outlook.way).is_some(),
+            Some(Finding::Spoils(_)) | None => false,
+        }
+    }
+
     /// The way back as a paragraph. Empty unless the student is known to need one.
     pub(super) fn setback_text(&self, timeline: &Timeline) -> String {
         let text = self.known_outlook(timeline).and_then(|outlook| setback(&outlook.way));

@@ -6,6 +6,7 @@ use super::advice::setback;
 use super::difference::{Difference, Expected, arguments, lab_command, option_after_image};
 use crate::i18n::Text;
 use crate::lesson::rehearsal::Player;
+use crate::lesson::way::Way;
 use crate::lesson::{Phase, seat};
 use crate::session::shell::{LabCommand, lab_command as parse_lab_command, parse_script};
 use crate::session::{CompletedCommand, Timeline, is_read_only_line, is_read_only_program};
@@ -27,8 +28,9 @@ impl LessonPresenter {
         let commands = session.done_since(seen.max(evaluator.start().done())).iter();
         let commands = commands.map(|command| &**command).filter(|command| command.terminal == learner);
         let (commands, others): (Vec<&CompletedCommand>, Vec<_>) = commands.partition(|it| is_of_interest(it));
-        let has_changed_hosts = others.into_iter().any(changes_hosts);
-        if (commands.is_empty() && !has_changed_hosts) || evaluator.lasts_until().is_some() {
+        let has_changed_hosts = others.iter().any(|command| changes_hosts(command));
+        let is_still_stuck = self.was_stuck() && !(commands.is_empty() && others.is_empty());
+        if (commands.is_empty() && !has_changed_hosts && !is_still_stuck) || evaluator.lasts_until().is_some() {
             return None;
         }
         let is_challenge = step.challenge;
@@ -61,8 +63,14 @@ impl LessonPresenter {
         // Each of these has a better way out than restarting the step.
         let has_second_swarm = self.second_swarm(timeline).is_some();
         let too_early = if has_failed && !has_second_swarm { self.came_too_early(timeline) } else { None };
-        let may_be_stuck = (has_strayed || has_failed || has_changed_hosts) && !has_second_swarm && too_early.is_none();
-        let way_back = if may_be_stuck { setback(&self.reconsider(timeline).way) } else { None };
+        let may_be_stuck = has_strayed || has_failed || has_changed_hosts || is_still_stuck;
+        let mut way_back = None;
+        if may_be_stuck && !has_second_swarm && too_early.is_none() {
+            let way = self.reconsider(timeline).way;
+            // A challenge has many solutions, and the first command of another often rules out the lesson's.
+            let is_own_way = is_challenge && !has_changed_hosts && matches!(way, Way::Again(_));
+            way_back = setback(&way).filter(|_| !is_own_way);
+        }
         if has_failed
             && way_back.is_some()
             && !is_challenge

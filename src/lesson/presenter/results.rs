@@ -96,8 +96,12 @@ impl LessonPresenter {
                     self.remember_solution(timeline, &lines);
                     (t!(lesson_solution), self.commands(timeline, &lines))
                 }
-                Way::Again(lines) if is_free || self.is_demonstration() => {
+                // A challenge's answer stays hidden until it can be used.
+                Way::Again(lines) if !step.challenge || self.is_demonstration() => {
                     (t!(lesson_solution_again), self.commands_after_restart(timeline, &lines))
+                }
+                _ if self.guide.flow.phase() == Phase::Broken => {
+                    return format!("{}\n", self.message(self.failure_heading(timeline)));
                 }
                 way => return format!("{}\n", self.message(setback(&way).unwrap_or_else(|| t!(lesson_solution_wait)))),
             },

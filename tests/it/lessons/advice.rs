@@ -7,10 +7,9 @@ use crate::support::{compiled, sample};
 
 /// The commands of a listing. A here-document belongs to its command.
 fn listed_commands(listing: &str) -> Vec<String> {
-    let lines = listing.lines().skip(1).map(|line| line.strip_prefix("  ").unwrap_or(line));
-    let text = Vec::from_iter(lines).join("\n");
+    let text = Vec::from_iter(listing.lines().skip(1)).join("\n");
     let command = compiled(r"(?m)^.*<<.*\n(?s:.*?)^EOF$|^(?:.*\\\n)*.+$");
-    command.find_iter(&text).map(|found| found.as_str().to_owned()).collect()
+    command.find_iter(&text).map(|found| found.as_str().trim_start().to_owned()).collect()
 }
 
 /// The lines that a response to `solution` tells the student to type.
@@ -115,4 +114,30 @@ fn a_solution_that_cannot_work_costs_nothing_and_shows_no_answer() {
     assert_eq!(advised_lines(advice), ["back"]);
     assert!(!advice.contains("docker"), "{advice}");
     assert_eq!(grade["steps"][9]["assisted"], false, "{grade}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_warning_stays_while_the_student_types_the_commands_of_the_step() {
+    let mut student = Student::at("06-node-failure", "kill");
+    for line in ["boot w2", "wait 30s", "docker node ls"] {
+        assert_mentions(&student.enter(line), &["`again`"]);
+    }
+    student.enter("again");
+    assert!(!student.enter("docker service ls").contains("`again`"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_failed_challenge_is_not_told_to_continue_and_keeps_its_answer() {
+    let last = course().find("5").unwrap().1.lesson.as_ref().unwrap().steps.last().unwrap().id.clone();
+    let mut student = Student::at("05-spread-scale", &last);
+    student.enter("docker service scale -d big=4");
+    assert_eq!(student.phase(), Phase::Broken);
+    let response = student.enter("solution");
+    assert!(
+        response.contains("`undo`") && !response.contains("docker") && !response.contains("Continue"),
+        "{response}"
+    );
+    assert!(!student.grade().steps.last().unwrap().assisted);
 }

@@ -77,18 +77,10 @@ fn the_plain_solution_can_be_pasted_and_manual_changes_do_not_repair_a_file() {
 #[test]
 #[ignore = "slow"]
 fn the_banner_keeps_the_cause_to_itself_until_the_solution_is_opened() {
-    let course = course();
-    let entry = course.find("15").unwrap().1;
-    let mut lesson = Lesson::clone(entry.lesson.as_ref().unwrap());
-    let (first, _) = lesson.step("missing-secret").unwrap();
-    lesson.steps.drain(..first);
-    let (mut timeline, guide) = Guide::open(&Arc::new(lesson), None, Some(80)).unwrap();
-    let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En, 15);
-    enter(&mut timeline, &mut presenter, "");
-    enter(&mut timeline, &mut presenter, "");
-    enter(&mut timeline, &mut presenter, "wait 30s");
-    let mut lab = Lab::new(timeline, Config::default(), Vec::new());
-    lab.teach(presenter);
+    let mut student = straying::Student::at("15-secrets-configs", "missing-secret");
+    student.enter("wait 30s");
+    let mut lab = Lab::new(student.timeline, Config::default(), Vec::new());
+    lab.teach(student.presenter);
     let reveals = |lab: &mut Lab| {
         let cause = serde_json::json!(lab.diagram())["cluster"]["swarms"][0]["cause"].take();
         let menu = serde_json::json!(lab.diagram_menu(&swarmlab::tui::DiagramSubject::Assessment));

@@ -317,7 +317,7 @@ fn a_loss_before_the_first_step_is_undone() {
 
 #[test]
 #[ignore = "slow"]
-fn back_leads_out_of_an_earlier_mistake_and_help_still_counts() {
+fn back_leads_out_of_an_earlier_mistake_and_only_the_hint_counts() {
     let mut student = Student::before("01-orchestration", "visit", None);
     student.enter("docker stop web");
     student.begin_step();
@@ -329,7 +329,7 @@ fn back_leads_out_of_an_earlier_mistake_and_help_still_counts() {
     student.begin_step();
     student.solve();
     let graded = student.grade();
-    assert_eq!((graded.steps[1].hints, graded.steps[1].assisted), (1, true));
+    assert_eq!((graded.steps[1].hints, graded.steps[1].assisted), (1, false));
 }
 
 #[test]
