@@ -146,7 +146,7 @@ impl Player {
         self.find_direct_route().or_else(|| self.find_route_without_strays())
     }
 
-    fn find_route_without_strays(&self) -> Option<Route> {
+    pub(super) fn find_route_without_strays(&self) -> Option<Route> {
         let world = self.timeline.present().world();
         let strays = self.guide.flow.own_swarms().strays(world);
         if strays.is_empty() {
@@ -162,17 +162,26 @@ impl Player {
     }
 
     fn find_direct_route(&self) -> Option<Route> {
-        let solution = &self.guide.flow.step()?.solution;
+        self.rests_of_solution().into_iter().find_map(|lines| self.try_route(lines))
+    }
+
+    /// The solution, and what is left of it after each line that changes something.
+    pub(super) fn rests_of_solution(&self) -> Vec<Vec<Line>> {
+        let Some(solution) = self.guide.flow.step().map(|step| &step.solution) else { return Vec::new() };
         let starts = (0..=solution.len()).filter(|start| *start == 0 || changes_something(&solution[start - 1]));
-        let mut routes = starts.map(|start| {
+        let rests = starts.map(|start| {
             let host = solution[..start].iter().rfind(|line| seat::only_switches_host(line));
-            let lines: Vec<Line> = host.filter(|_| start < solution.len()).into_iter().cloned().collect();
-            let lines = [&lines, &solution[start..]].concat();
-            let mut end = Self::branch(&self.guide, &self.timeline);
-            end.play(&lines);
-            Route { lines, end }
+            let host = host.filter(|_| start < solution.len());
+            host.into_iter().chain(&solution[start..]).cloned().collect()
         });
-        routes.find(|route| route.end.phase() == Phase::Done)
+        rests.collect()
+    }
+
+    /// Plays the lines on a copy. `None` unless they complete the step.
+    pub(super) fn try_route(&self, lines: Vec<Line>) -> Option<Route> {
+        let mut end = Self::branch(&self.guide, &self.timeline);
+        end.play(&lines);
+        (end.phase() == Phase::Done).then_some(Route { lines, end })
     }
 
     /// Types `again`, and tries the solution from there.

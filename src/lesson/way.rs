@@ -44,11 +44,11 @@ impl Outlook {
             return Self { way: Way::Withheld, waiting_helps };
         }
         if now.phase() == Phase::Works
-            && let Some(route) = now.find_route()
+            && let Some(route) = now.find_route_beyond(&waited)
         {
             return Self { way: Way::Commands(route.lines), waiting_helps };
         }
-        match waited.find_route_after_pause() {
+        match now.find_route_after_pause(&waited) {
             Some(route) => Self { way: Way::Commands(route.lines), waiting_helps: true },
             None => Self { way: way_back(guide, timeline).unwrap_or(Way::Unknown), waiting_helps: false },
         }
@@ -128,12 +128,45 @@ impl Player {
                 || now.failed_trials_at() > then.failed_trials_at())
     }
 
-    /// The route from the result of [`Self::after_waiting`], preceded by that wait.
-    fn find_route_after_pause(&self) -> Option<Route> {
-        let step = self.guide.flow.step().filter(|_| self.phase() == Phase::Works)?;
-        let mut route = self.find_route().filter(|route| !route.lines.is_empty())?;
+    /// Like [`Self::find_route`]. Lines that only wait continue from `waited`, so that its time need not pass again.
+    fn find_route_beyond(&self, waited: &Self) -> Option<Route> {
+        for lines in self.rests_of_solution() {
+            if lines.iter().all(Line::only_waits) {
+                let mut end = Self::branch(&waited.guide, &waited.timeline);
+                end.type_lines(&lines);
+                if end.phase() == Phase::Done {
+                    return Some(Route { lines, end });
+                }
+            } else if let Some(route) = self.try_route(lines) {
+                return Some(route);
+            }
+        }
+        self.find_route_without_strays()
+    }
+
+    /// A route from `waited`, the result of [`Self::after_waiting`], preceded by that wait.
+    ///
+    /// A route that fails costs the step's whole time limit. So only those are tried whose commands came too early.
+    fn find_route_after_pause(&self, waited: &Self) -> Option<Route> {
+        let step = waited.guide.flow.step().filter(|_| waited.phase() == Phase::Works)?;
+        let mut early = self.rests_of_solution().into_iter().filter(|lines| {
+            let failures = self.failed_commands(lines);
+            failures > 0 && waited.failed_commands(lines) < failures
+        });
+        let mut route = early.find_map(|lines| waited.try_route(lines))?;
         route.lines.insert(0, Line::parse(&format!("wait {}", step.within)).ok()?);
         Some(route)
+    }
+
+    /// The number of commands that fail when the lines are typed on a copy.
+    fn failed_commands(&self, lines: &[Line]) -> usize {
+        let mut copy = Self::branch(&self.guide, &self.timeline);
+        // The waits after the last command cannot change its status.
+        let end = lines.iter().rposition(|line| !line.only_waits()).map_or(0, |last| last + 1);
+        copy.guide.return_to_prompt(&mut copy.timeline);
+        copy.type_lines(&lines[..end]);
+        let commands = copy.timeline.present().done_since(self.timeline.present().done());
+        commands.iter().filter(|command| !command.succeeded()).count()
     }
 
     /// Plays the solutions on a copy, up to that of the step with the index `last`. Returns the lines that completed
@@ -144,7 +177,7 @@ impl Player {
         loop {
             player.begin_step();
             let index = player.guide.flow.step_index().ok_or(last)?;
-            let route = player.find_route().or_else(|| player.after_waiting().find_route_after_pause());
+            let route = player.find_route().or_else(|| player.find_route_after_pause(&player.after_waiting()));
             let Route { lines, end } = route.ok_or(index)?;
             let lines = first.take().unwrap_or(lines);
             if index >= last {

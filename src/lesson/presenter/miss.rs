@@ -29,7 +29,7 @@ impl LessonPresenter {
         let commands = commands.map(|command| &**command).filter(|command| command.terminal == learner);
         let (commands, others): (Vec<&CompletedCommand>, Vec<_>) = commands.partition(|it| is_of_interest(it));
         let has_changed_hosts = others.iter().any(|command| changes_hosts(command));
-        let is_still_stuck = self.was_stuck() && !(commands.is_empty() && others.is_empty());
+        let is_still_stuck = !step.challenge && self.was_stuck() && !(commands.is_empty() && others.is_empty());
         if (commands.is_empty() && !has_changed_hosts && !is_still_stuck) || evaluator.lasts_until().is_some() {
             return None;
         }
