@@ -33,6 +33,13 @@ impl Player {
         Self { timeline: Timeline::new(timeline.present().clone()), guide: guide.without_history() }
     }
 
+    /// A copy of the lesson after `again`.
+    pub(super) fn restarted(guide: &Guide, timeline: &Timeline) -> Option<Self> {
+        let mut player = Self { timeline: timeline.clone(), guide: guide.clone() };
+        player.restart()?;
+        Some(player)
+    }
+
     pub(super) fn phase(&self) -> Phase {
         self.guide.flow.phase()
     }
@@ -169,12 +176,7 @@ impl Player {
     pub(super) fn rests_of_solution(&self) -> Vec<Vec<Line>> {
         let Some(solution) = self.guide.flow.step().map(|step| &step.solution) else { return Vec::new() };
         let starts = (0..=solution.len()).filter(|start| *start == 0 || changes_something(&solution[start - 1]));
-        let rests = starts.map(|start| {
-            let host = solution[..start].iter().rfind(|line| seat::only_switches_host(line));
-            let host = host.filter(|_| start < solution.len());
-            host.into_iter().chain(&solution[start..]).cloned().collect()
-        });
-        rests.collect()
+        starts.map(|start| rest_from(solution, start)).collect()
     }
 
     /// Plays the lines on a copy. `None` unless they complete the step.
@@ -196,6 +198,16 @@ impl Player {
         self.guide.release(&mut self.timeline);
         Some(())
     }
+}
+
+/// The lines from `start`, preceded by the last switch of host before them.
+fn rest_from(solution: &[Line], start: usize) -> Vec<Line> {
+    let (done, rest) = solution.split_at(start);
+    if rest.is_empty() {
+        return Vec::new();
+    }
+    let host = done.iter().rfind(|line| seat::only_switches_host(line));
+    host.into_iter().chain(rest).cloned().collect()
 }
 
 /// Whether a line of a lesson is not read-only.

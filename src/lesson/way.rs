@@ -1,7 +1,7 @@
 //! Answers "how do I go on?" by trying each way on a copy of the lesson: waiting, the step's commands, `again` and `back`.
 
-use super::rehearsal::{Player, Route};
-use super::{Guide, Line, Phase};
+use super::rehearsal::{Player, Route, changes_something};
+use super::{Guide, Line, Phase, Step};
 use crate::session::{Input, Marker, Timeline, is_read_only_line};
 
 /// The cheapest way that has completed the step on a copy.
@@ -58,12 +58,10 @@ impl Outlook {
 /// Tries `again`, and then `back` to one earlier step after another.
 fn way_back(guide: &Guide, timeline: &Timeline) -> Option<Way> {
     let current = guide.flow.step_index()?;
-    let mut player = Player { timeline: timeline.clone(), guide: guide.clone() };
-    let mut restarted = player.clone();
-    restarted.restart()?;
-    if let Ok(lines) = restarted.solve_through(current) {
+    if let Ok(lines) = Player::restarted(guide, timeline)?.solve_through(current) {
         return Some(Way::Again(lines));
     }
+    let mut player = Player { timeline: timeline.clone(), guide: guide.clone() };
     // From the first step, `back` also reverts what was typed during the introduction.
     for times in 1..=current + 1 {
         player.guide.back(&mut player.timeline).ok()?;
@@ -84,12 +82,13 @@ pub(super) fn spoiled_step(guide: &Guide, timeline: &Timeline) -> Option<usize> 
     }
     let later = guide.flow.lesson.steps.iter().enumerate().skip(guide.flow.step_index()? + 1);
     let mut later = later.take_while(|(_, step)| !step.withholds_solution());
-    let (last, _) = later
-        .find(|(_, step)| step.fault.is_some() || step.solution.iter().any(super::rehearsal::changes_something))?;
+    let (last, _) = later.find(|(_, step)| changes_cluster(step))?;
     let spoiled = Player::branch(guide, timeline).solve_through(last).err()?;
-    let mut restarted = Player { timeline: timeline.clone(), guide: guide.clone() };
-    restarted.restart()?;
-    restarted.solve_through(last).is_ok().then_some(spoiled)
+    Player::restarted(guide, timeline)?.solve_through(last).is_ok().then_some(spoiled)
+}
+
+fn changes_cluster(step: &Step) -> bool {
+    step.fault.is_some() || step.solution.iter().any(changes_something)
 }
 
 /// Whether a line of the student has changed something in this step, beyond one run of each line of the solution.
@@ -121,7 +120,8 @@ impl Player {
         let (Some(now), Some(then)) = (self.guide.flow.evaluator(), earlier.guide.flow.evaluator()) else {
             return false;
         };
-        let (present, past) = (self.timeline.present(), earlier.timeline.present());
+        let present = self.timeline.present();
+        let past = earlier.timeline.present();
         self.phase() == Phase::Works
             && (now.lacks(present).len() < then.lacks(past).len()
                 || (now.lacks_only_queries(present) && !then.lacks_only_queries(past))
@@ -148,7 +148,10 @@ impl Player {
     ///
     /// A route that fails costs the step's whole time limit. So only those are tried whose commands came too early.
     fn find_route_after_pause(&self, waited: &Self) -> Option<Route> {
-        let step = waited.guide.flow.step().filter(|_| waited.phase() == Phase::Works)?;
+        if waited.phase() != Phase::Works {
+            return None;
+        }
+        let step = waited.guide.flow.step()?;
         let mut early = self.rests_of_solution().into_iter().filter(|lines| {
             let failures = self.failed_commands(lines);
             failures > 0 && waited.failed_commands(lines) < failures
@@ -183,7 +186,8 @@ impl Player {
             if index >= last {
                 return Ok(lines);
             }
-            (player, first) = (end, Some(lines));
+            player = end;
+            first = Some(lines);
         }
     }
 }

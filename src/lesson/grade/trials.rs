@@ -88,10 +88,14 @@ impl StepTrials {
             let rejected = deployments.last().copied().filter(|command| !command.succeeded());
             let files = stack_files(tested.into_iter().chain(rejected));
             let superseded = last.is_some_and(|last| tested.is_none_or(|it| it.stack_files != last.stack_files));
-            let history = flow.evaluator().filter(|_| best.is_some()).map(|evaluator| &evaluator.history);
-            let is_untried = superseded && history.zip(last).is_some_and(|(history, last)| !history.has_tried(last));
-            let text_if_untried = text.filter(|_| passed.is_none() || is_untried);
-            let obstacles = text_if_untried.map(|text| obstacles(restored, text, locale)).unwrap_or_default();
+            let is_last_untried = match (flow.evaluator(), last) {
+                (Some(evaluator), Some(last)) => best.is_some() && superseded && !evaluator.history.has_tried(last),
+                _ => false,
+            };
+            let obstacles = match text {
+                Some(text) if passed.is_none() || is_last_untried => obstacles(restored, text, locale),
+                _ => String::new(),
+            };
             let undeployed = match (best, tested) {
                 (Some(run), _) => run.undeployed(),
                 (None, Some(deployment)) if passed.is_some() => undeployed(&restored.session, deployment),
@@ -116,8 +120,10 @@ impl StepTrials {
 
     /// The summary, or the error of the file if that kept the trials from running. `None` if all have passed.
     pub(super) fn reason(&self) -> Option<Text> {
+        if self.passed == Some(self.total) {
+            return None;
+        }
         match self.deployment_error() {
-            _ if self.passed == Some(self.total) => None,
             Some(error) if self.passed.is_none() => Some(error),
             error => Some(Text::join([self.summary()].into_iter().chain(error), " ")),
         }

@@ -29,7 +29,11 @@ impl Incident {
         }
         let reported = start.world().now();
         let mut unmet = Vec::from_iter(self.try_deployments(&recovery, reported));
-        unmet.extend(self.try_new_tasks(&recovery, reported).filter(|_| self.can_survive_new_tasks(start)));
+        if let Some(undone) = self.try_new_tasks(&recovery, reported)
+            && self.can_survive_new_tasks(start)
+        {
+            unmet.push(undone);
+        }
         none_of(unmet).map(|()| recovery)
     }
 

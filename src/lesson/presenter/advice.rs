@@ -45,8 +45,8 @@ impl LessonPresenter {
 
     fn keep_advice(&mut self, timeline: &Timeline, finding: Finding) {
         let session = timeline.present();
-        let (inputs, commands) = (session.inputs().to_vec(), session.done());
-        self.advice = Some(Advice { position: self.position(), inputs, commands, finding });
+        let inputs = session.inputs().to_vec();
+        self.advice = Some(Advice { position: self.position(), inputs, commands: session.done(), finding });
     }
 
     /// The kept result, if it still applies. That of a step in progress lasts only until the next command.
@@ -106,8 +106,10 @@ impl LessonPresenter {
 
     /// The first sentences about a failed attempt.
     pub(super) fn failure_heading(&self, timeline: &Timeline) -> Text {
+        if self.is_demonstration() {
+            return t!(lesson_off_script);
+        }
         match self.known_outlook(timeline).map(|outlook| &outlook.way) {
-            _ if self.is_demonstration() => t!(lesson_off_script),
             Some(&Way::Back { times, step }) => t!(lesson_failed_go_back, times, number = step + 1),
             _ => t!(lesson_failed),
         }

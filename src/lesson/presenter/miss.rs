@@ -53,7 +53,7 @@ impl LessonPresenter {
             } else if !step.challenge
                 && let Some(difference) = difference
             {
-                let reasons = difference.reasons(|| self.restarted(timeline));
+                let reasons = difference.reasons(|| Player::restarted(&self.guide, timeline));
                 if !reasons.is_empty() && !difference.is_progress(&Player::branch(&self.guide, timeline)) {
                     differences.extend(reasons);
                 }
@@ -69,7 +69,9 @@ impl LessonPresenter {
             let way = self.reconsider(timeline).way;
             // A challenge has many solutions, and the first command of another often rules out the lesson's.
             let is_own_way = is_challenge && !has_changed_hosts && matches!(way, Way::Again(_));
-            way_back = setback(&way).filter(|_| !is_own_way);
+            if !is_own_way {
+                way_back = setback(&way);
+            }
         }
         if has_failed
             && way_back.is_some()
@@ -91,13 +93,6 @@ impl LessonPresenter {
         let reasons = self.message(Text::join(differences, " "));
         let suggestions = if self.live && !self.has_panel() { self.suggestions(timeline) } else { String::new() };
         Some(format!("{reasons}\n{suggestions}\n{todo}"))
-    }
-
-    /// A copy of the lesson after `again`.
-    pub(super) fn restarted(&self, timeline: &Timeline) -> Option<Player> {
-        let mut player = Player { timeline: timeline.clone(), guide: self.guide.clone() };
-        player.restart()?;
-        Some(player)
     }
 
     /// The step with what is left to do now, in place of an earlier response.

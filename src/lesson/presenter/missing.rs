@@ -11,7 +11,7 @@ use crate::predicate::UnmetCondition;
 use crate::session::Timeline;
 
 impl LessonPresenter {
-    /// Responds to `goal`. Time may have passed, so the ways are tried anew.
+    /// Responds to `goal`. Time may have passed, so the advice is computed again.
     pub(super) fn answer_goal(&mut self, timeline: &Timeline) -> String {
         if self.gives_advice() {
             self.reconsider(timeline);

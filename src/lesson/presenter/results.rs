@@ -5,6 +5,7 @@ use super::{LessonPresenter, outcomes};
 use crate::i18n::{Text, t};
 use crate::lesson::keep::Keep;
 use crate::lesson::options::Guidance;
+use crate::lesson::rehearsal::Player;
 use crate::lesson::way::Way;
 use crate::lesson::{Line, Phase, answer};
 use crate::session::Timeline;
@@ -117,7 +118,7 @@ impl LessonPresenter {
     }
 
     fn commands_after_restart(&self, timeline: &Timeline, lines: &[Line]) -> String {
-        let Some(player) = self.restarted(timeline) else { return String::new() };
+        let Some(player) = Player::restarted(&self.guide, timeline) else { return String::new() };
         Self { guide: player.guide, ..self.clone() }.commands(&player.timeline, lines)
     }
 

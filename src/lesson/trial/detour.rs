@@ -84,7 +84,8 @@ pub(super) fn corrections(step: &Step) -> Vec<Detour> {
         all.push(Detour::advisory([REPAIR]));
     }
     for (at, line) in solution.iter().enumerate() {
-        let (before, filled) = (&solution[..at], step.solution[at].filled_with("x"));
+        let before = &solution[..at];
+        let filled = step.solution[at].filled_with("x");
         if is_fault_line(&filled) && !filled.starts_with("heal") && !filled.starts_with("boot") {
             all.push(Detour::advisory(before.iter().chain([line, &REPAIR])));
         }
