@@ -58,10 +58,9 @@ impl CommandLine {
     }
 
     fn new(command: &Command, parsed: &ParsedFlags) -> Self {
-        let declared = command.flags();
         let mut flags: Vec<GivenFlag> = Vec::new();
         for (long, value) in parsed.pairs() {
-            let Some(&Flag { short, kind, .. }) = declared.iter().find(|flag| flag.long == long) else { continue };
+            let Some(Flag { short, kind, .. }) = command.each_flag().find(|flag| flag.long == long) else { continue };
             flags.retain(|earlier| earlier.long != long || kind.is_list());
             flags.push(GivenFlag { long, short, kind, value: value.to_owned() });
         }

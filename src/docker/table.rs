@@ -59,8 +59,12 @@ impl Command {
 
     /// All flags, including `--help`.
     pub fn flags(&self) -> Vec<Flag> {
+        self.each_flag().collect()
+    }
+
+    pub(crate) fn each_flag(&self) -> impl Iterator<Item = Flag> {
         let declared = self.flags.iter().flat_map(|group| group.iter().copied());
-        declared.chain([Flag::new("help", Kind::Bool, "")]).collect()
+        declared.chain([Flag::new("help", Kind::Bool, "")])
     }
 }
 

@@ -19,33 +19,29 @@ fn is_live(state: &str, health: &str) -> bool {
 ///
 /// It needs no leader. It fails if neither the store nor any host knows the service.
 pub(crate) fn replicas(view: &dyn View, service: &str) -> Result<u64, String> {
-    let (mut live, mut has_container) = (BTreeSet::new(), false);
-    let mut count = |state: &str, health: &str, replica: &dyn Fn() -> String| {
-        has_container = true;
-        if is_live(state, health) {
-            live.insert(replica());
-        }
-    };
     // A world's containers are read in place, because the list of a view includes their files.
-    match view.as_world() {
-        Some(world) => {
-            for container in world.hosts().iter().flat_map(|host| host.engine.containers.values()) {
-                if let Some(task) = container.task().filter(|task| &*task.service_name == service) {
-                    let status = ContainerStatus::of(container);
-                    count(status.state, status.health, &|| task.name());
-                }
-            }
-        }
-        None => {
-            for container in view.containers().iter().filter(|container| &*container.service == service) {
-                count(&container.state, &container.health, &|| container.task.to_string());
-            }
+    let Some(world) = view.as_world() else { return replicas_among(&view.containers(), view, service) };
+    let mut live = BTreeSet::new();
+    let mut has_container = false;
+    for container in world.hosts().iter().flat_map(|host| host.engine.containers.values()) {
+        let Some(task) = container.task().filter(|task| &*task.service_name == service) else { continue };
+        has_container = true;
+        let status = ContainerStatus::of(container);
+        if is_live(status.state, status.health) {
+            live.insert(task.name());
         }
     }
-    if has_container {
-        return Ok(live.len() as u64);
+    if has_container { Ok(live.len() as u64) } else { without_containers(view, service) }
+}
+
+/// Like [`replicas`], for a caller that already has the view's `containers`.
+pub(crate) fn replicas_among(containers: &[Container], view: &dyn View, service: &str) -> Result<u64, String> {
+    let own = Vec::from_iter(containers.iter().filter(|container| &*container.service == service));
+    if own.is_empty() {
+        return without_containers(view, service);
     }
-    without_containers(view, service)
+    let live = own.iter().filter(|container| is_live(&container.state, &container.health));
+    Ok(BTreeSet::from_iter(live.map(|container| &container.task)).len() as u64)
 }
 
 /// [`replicas`] of a service that has no container.

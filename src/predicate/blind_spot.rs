@@ -6,7 +6,8 @@ use super::Condition;
 use super::claims::negated;
 use super::evaluate::{Evaluator, Result};
 use super::syntax::{Function, Kind, Node, Operator, Range, visit_children};
-use crate::observe::{Text, live};
+use super::value::Value;
+use crate::observe::{ObjectList, Root, Text, live};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -54,12 +55,23 @@ fn collect(node: &Node, mut holds: bool, mut count: BlindSpotKind, out: &mut BTr
 }
 
 impl Evaluator<'_> {
-    pub(super) fn live(&self, call: &Node, service: &str) -> Result<u64> {
+    pub(super) fn live(&mut self, call: &Node, service: &str) -> Result<u64> {
         let Some(counts) = self.index.and_then(|index| index.live.as_ref()) else {
-            return live::replicas(self.view()?, service);
+            return self.count_live(service);
         };
         let surplus = if self.thorough_calls.contains(&call.span) { counts.surplus(service) } else { 0 };
         Ok(counts.replicas(self.view()?, service)? + surplus)
+    }
+
+    /// Counts live replicas without an index. A view that is not a world builds its containers once for all services.
+    fn count_live(&mut self, service: &str) -> Result<u64> {
+        let view = self.view()?;
+        if view.as_world().is_none()
+            && let Value::ObjectList(ObjectList::Containers(containers)) = self.root(Root::Containers)?
+        {
+            return live::replicas_among(&containers, view, service);
+        }
+        live::replicas(view, service)
     }
 
     pub(super) fn answer(&mut self, call: &Node, host: &str, port: u16) -> Result<Text> {

@@ -51,6 +51,8 @@ pub(super) struct Evaluator<'a> {
     pub(super) index: Option<&'a Index>,
     inputs: Option<Inputs<'a>>,
     root_cache: BTreeMap<Root, Result<Value>>,
+    /// The results of `latest`, which parses every command of the step.
+    pub(super) latest_cache: BTreeMap<Arc<str>, Value>,
     pub(super) locals: Vec<Value>,
     /// The comparisons whose operands are recorded.
     pub(super) comparisons: &'a mut [Comparison],
@@ -98,7 +100,7 @@ impl<'a> Evaluator<'a> {
     }
 
     #[inline(never)]
-    fn root(&mut self, root: Root) -> Result<Value> {
+    pub(super) fn root(&mut self, root: Root) -> Result<Value> {
         if let Some(value) = self.root_cache.get(&root) {
             return value.clone();
         }
@@ -526,7 +528,7 @@ impl<'a> Evaluator<'a> {
             Function::Requests => traffic::object(self.requests(args.first())?),
             Function::Ran => Value::Bool(self.view()?.typed(text(0)?, None, Some(true))?),
             Function::Refused => Value::Bool(self.view()?.typed(text(0)?, Some(text(1)?), Some(false))?),
-            Function::Query(query) => query.evaluate(self.view()?, args)?,
+            Function::Query(query) => self.query(query, args)?,
             Function::Kept => Value::Bool(self.view()?.kept(text(0)?, text(1)?)?),
             Function::Printed => Value::Bool(self.view()?.typed(text(0)?, Some(text(1)?), None)?),
         })

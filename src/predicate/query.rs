@@ -76,7 +76,7 @@ impl Query {
         }
     }
 
-    pub(super) fn evaluate(self, view: &dyn View, args: &[Value]) -> Result<Value> {
+    fn evaluate(self, view: &dyn View, args: &[Value]) -> Result<Value> {
         use Value::Text;
         Ok(match (self, args) {
             (Self::Inspect, [Text(kind)]) if &**kind == "swarm" => from_json(inspect::swarm(&*world(view)?)?),
@@ -97,6 +97,16 @@ impl Query {
 }
 
 impl Evaluator<'_> {
+    pub(super) fn query(&mut self, query: Query, args: &[Value]) -> Result<Value> {
+        let (Query::Latest, [Value::Text(command)]) = (query, args) else { return query.evaluate(self.view()?, args) };
+        if let Some(known) = self.latest_cache.get(command) {
+            return Ok(known.clone());
+        }
+        let position = query.evaluate(self.view()?, args)?;
+        self.latest_cache.insert(command.clone(), position.clone());
+        Ok(position)
+    }
+
     /// Evaluates `after(COMMANDS, VALUE)`.
     pub(super) fn after(&mut self, commands: &Node, value: &Node) -> Result<Value> {
         let commands = self.value(commands)?.plain();
