@@ -30,10 +30,7 @@ KEYWORDS = set("as box final fn for gen if in loop match mod move override ref t
 # The `mutants` feature, which CI enables, adds a field to these structs.
 FEATURE_DEPENDENT = {"swarmlab::scenario::run::Options", "swarmlab::swarm::world::Settings"}
 # The intended public paths that no release has yet. A type's members count as intended too.
-ADDITIONS: set[str] = {
-    # Conditions reach a lesson's step only through this released trait, whose methods cannot be private.
-    "swarmlab::observe::View::started",
-}
+ADDITIONS: set[str] = set()
 
 Json = dict[str, Any]
 # The arguments of each macro call, by Rust path and macro name.

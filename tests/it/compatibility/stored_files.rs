@@ -3,6 +3,7 @@
 mod earlier_rules;
 mod release_2a8c478;
 mod release_2db997a;
+mod release_34df059;
 mod release_71a8730;
 mod release_95e1152;
 mod release_993ca13;

@@ -98,6 +98,7 @@ fn the_browser_labs_of_every_release_open_and_continue() {
         ("2a8c478", 5),
         ("71a8730", 4),
         ("95e1152", 3),
+        ("34df059", 3),
     ] {
         let stored = std::fs::read_to_string(root().join(format!("tests/compat/{release}/web/storage.json"))).unwrap();
         let stored: Value = serde_json::from_str(&stored).unwrap();
