@@ -60,7 +60,7 @@ pub use lack::{Relation, UnmetCondition};
 #[cfg(test)]
 pub(crate) use lint::fixed_values;
 pub(crate) use lint::{Mistake, NameKind, TextTest};
-pub(crate) use outcome::Arrival;
+pub(crate) use outcome::{Arrival, ReleaseFailure};
 pub use syntax::{FUNCTIONS, FunctionDoc, STEP_FUNCTIONS, documentation};
 pub(crate) use watch::Quantity;
 pub use watch::Watcher;
@@ -229,9 +229,9 @@ impl Condition {
         lint::names(&self.tree)
     }
 
-    /// Whether it could not hold once this release had arrived.
-    pub(crate) fn expects_failure_of(&self, arrival: Arrival<'_>) -> bool {
-        outcome::expects_failure(&self.tree, arrival)
+    /// Whether it can hold after this failure of a release, and could not had the release arrived.
+    pub(crate) fn expects_failure_of(&self, failure: &ReleaseFailure<'_>) -> bool {
+        outcome::expects_failure(&self.tree, failure)
     }
 
     /// What it claims about the health of the application.

@@ -51,6 +51,7 @@ mod suggestion;
 mod terminal;
 mod timeline;
 mod typing;
+pub(crate) mod undisturbed;
 mod user_terminal;
 mod verbs;
 mod waiting;
@@ -139,6 +140,8 @@ pub struct Session {
     reworded: BTreeSet<TerminalId>,
     /// Scheduling settings that commands cannot change. Set only in a rerun.
     pinned: rerun::Pinned,
+    /// Set only when a scenario runs again without its faults.
+    undisturbed: Option<Box<undisturbed::Undisturbed>>,
     /// The earlier scheduling settings under which there were tasks, each with the time at which it ended.
     earlier_policies: Vec<(String, Time)>,
     /// For each terminal, the number of model assumptions that it has already displayed or that predate it.
@@ -222,6 +225,7 @@ impl Session {
             wording: Wording::default(),
             reworded: BTreeSet::new(),
             pinned: rerun::Pinned::default(),
+            undisturbed: None,
             earlier_policies: Vec::new(),
             announced: Vec::new(),
             firewalls: BTreeMap::new(),

@@ -85,6 +85,11 @@ impl<'a> Release<'a> {
         Self { store, service, record: store.release_record(service.key).map(|record| &**record) }
     }
 
+    /// An earlier one, with the service as it was then. The store must not have acted on its successor yet.
+    pub(crate) fn replaced(store: &'a State, service: &'a Service, record: &'a ReleaseRecord) -> Self {
+        Self { store, service, record: Some(record) }
+    }
+
     /// That of the service with this name in the leader's store.
     pub(crate) fn named(world: &'a World, name: &str) -> Option<Self> {
         let store = &world.swarm_leader()?.1.state;
@@ -103,6 +108,8 @@ impl<'a> Release<'a> {
         match self.rollout().progress {
             Progress::Paused => ReleaseState::Paused,
             Progress::Running => ReleaseState::UnderWay,
+            // A scaling has cleared Docker's status, or has resumed the update in vain.
+            Progress::Ended if record.failure.is_some() && !record.has_converged => ReleaseState::Paused,
             Progress::Ended if self.has_outdated_task() => ReleaseState::UnderWay,
             Progress::Ended if record.has_converged || self.store.is_converged(self.service) => ReleaseState::Arrived,
             Progress::Ended => ReleaseState::UnderWay,
@@ -152,16 +159,20 @@ impl<'a> Release<'a> {
         self.wanted_tasks().any(|task| task.status.state == TaskState::Running && !test.is_task_dirty(task))
     }
 
+    /// Its tasks that have ended by themselves or cannot start: the one that Swarm blamed, and then the newest first.
+    pub(crate) fn troubled_tasks(self) -> impl Iterator<Item = &'a Task> {
+        let blamed = self.record.and_then(|record| record.failure.as_ref()?.task.as_deref());
+        let spec = self.record.map(|record| &record.spec.task.api);
+        let tasks = self.store.tasks_of_service(self.service.key).rev().map(|task| &**task);
+        blamed.into_iter().chain(tasks.filter(move |task| Some(&task.spec.api) == spec && has_trouble(task)))
+    }
+
     /// The task that has stopped it or holds it up. Of several, one whose container can still say why it ended.
     pub(crate) fn failed_task(self, world: &World) -> Option<&'a Task> {
-        let record = self.record?;
         if self.state() == ReleaseState::Arrived {
             return None;
         }
-        let blamed = record.failure.as_ref().and_then(|failure| failure.task.as_deref());
-        let tasks = self.store.tasks_of_service(self.service.key).rev().map(|task| &**task);
-        let own = tasks.filter(|task| task.spec.api == record.spec.task.api && has_trouble(task));
-        let mut candidates = blamed.into_iter().chain(own).peekable();
+        let mut candidates = self.troubled_tasks().peekable();
         let first = candidates.peek().copied();
         candidates.find(|task| task.status.container.is_none() || container_of(world, task).is_some()).or(first)
     }

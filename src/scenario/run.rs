@@ -9,7 +9,6 @@ pub(crate) mod doubts;
 pub(crate) mod evidence;
 mod execution;
 pub(crate) mod faults;
-mod intent;
 pub(crate) mod ledger;
 pub(crate) mod margins;
 pub(crate) mod notes;

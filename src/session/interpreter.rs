@@ -251,7 +251,7 @@ impl Session {
             exec.argv.splice(..1, ["docker", "compose"].map(str::to_owned));
         }
         self.log_start(id, exec.argv.clone());
-        if host::run(&mut Context::new(self, id), &exec) {
+        if self.omits_command(id) || host::run(&mut Context::new(self, id), &exec) {
             return;
         }
         let is_restricted = self.is_restricted();

@@ -41,8 +41,9 @@ impl Session {
         self.inject_links(id, faults.collect(), text);
     }
 
-    fn inject_links(&mut self, id: TerminalId, faults: Vec<Fault>, text: &str) {
-        if !self.omits_faults_of(id) {
+    fn inject_links(&mut self, id: TerminalId, mut faults: Vec<Fault>, text: &str) {
+        faults.retain(|fault| !self.omits_fault(id, &fault.clone().into()));
+        if !faults.is_empty() {
             self.world.inject_links(faults, self.terminals[id.0].host, text);
             self.note_write(id);
         }

@@ -167,9 +167,9 @@ impl Session {
         self.world.inject(PrivateFault::Outage, "outage").expect("an outage applies to any state");
     }
 
-    /// Whether this is a rerun of `why` that leaves out the faults of a terminal.
-    pub(super) fn omits_faults_of(&self, id: TerminalId) -> bool {
-        self.pinned.fault_terminal.is_some_and(|only| only != id)
+    /// Whether this is a rerun that leaves out a fault of this terminal.
+    pub(super) fn omits_fault(&self, id: TerminalId, fault: &AnyFault) -> bool {
+        self.pinned.fault_terminal.is_some_and(|only| only != id) || self.is_spared(fault)
     }
 
     /// Injects a fault that was typed at a terminal.
@@ -179,10 +179,10 @@ impl Session {
         fault: impl Into<AnyFault>,
         text: &str,
     ) -> Result<Option<Text>, Text> {
-        if self.omits_faults_of(id) {
+        let fault = fault.into();
+        if self.omits_fault(id, &fault) {
             return Ok(None);
         }
-        let fault = fault.into();
         if let AnyFault::Released(Fault::Boot(host)) = &fault {
             self.reboots.remove(host);
         }
@@ -223,6 +223,9 @@ impl Session {
                 return Ok(None);
             }
             Verb::WaitUntil { condition, limit, .. } => {
+                if self.repeat_wait(id) {
+                    return Ok(None);
+                }
                 if limit.is_some_and(|limit| limit > self.remaining_time()) {
                     return Err(self.wait_too_long_error());
                 }

@@ -30,7 +30,7 @@ pub fn read(request: &ControlRequest, view: &View<'_>) -> Option<Answer> {
 
 /// Applies a write to a transaction. The response is returned to the client once that commits.
 pub fn write(request: &ControlRequest, tx: &mut Transaction, members: &MembersView, env: &mut Env) -> Answer {
-    controlapi::write(request, tx, members, &mut env.ids, env.seed)
+    controlapi::write(request, tx, members, &mut env.ids, env.seed, &env.rules)
 }
 
 /// Admits a host as a node, if its token is valid.

@@ -34,8 +34,10 @@ use crate::swarm::api::{Answer, ApiError, Request, Response};
 use crate::swarm::component::Ids;
 use crate::swarm::object::NodeKey;
 use crate::swarm::rpc::ControlRequest;
+use crate::swarm::rules::Rules;
 use crate::swarm::settings::Settings;
 use crate::swarm::store::{State, Transaction};
+use services::UpdateKind;
 use std::sync::Arc;
 
 /// The leader's view of the Raft members and their reachability.
@@ -142,14 +144,23 @@ pub(crate) fn write(
     members: &MembersView,
     ids: &mut Ids,
     seed: Seed,
+    rules: &Rules,
 ) -> Answer {
     let ControlRequest::Api(request) = request else {
         return Err(ApiError::new(500, "not a request that writes").into());
     };
     let result = match request {
         Request::ServiceCreate { spec, .. } => services::create(spec, tx, ids, seed),
-        Request::ServiceUpdate { id, version, spec, rollback, .. } => {
-            services::update(id, *version, spec, *rollback, tx)
+        Request::ServiceUpdate { id, version, spec, rollback, query_registry } => {
+            // A scaling never resolves the image again, whereas `stack deploy` does by default.
+            let kind = if *rollback {
+                UpdateKind::Rollback
+            } else if *query_registry || !rules.scaling_keeps_failed_release {
+                UpdateKind::Deployment
+            } else {
+                UpdateKind::Edit
+            };
+            services::update(id, *version, spec, kind, tx)
         }
         Request::NetworkCreate(request) => networks::create(request, tx, ids),
         Request::NetworkRemove(id) => networks::remove(id, tx),

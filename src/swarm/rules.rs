@@ -63,6 +63,8 @@ pub(crate) struct Rules {
     pub health_outlives_daemon: bool,
     /// A network that cannot be allocated is not found by `network inspect`, and neither are others by name.
     pub unallocated_networks_fail_inspect: bool,
+    /// A service whose release has failed keeps that state when it is scaled.
+    pub scaling_keeps_failed_release: bool,
     /// A condition knows which services exist while there is no leader.
     pub services_outlast_leader: bool,
     /// `answer` follows a request to its response, and only a successful request ends an outage. A server that does not
@@ -187,6 +189,7 @@ impl Rules {
         attachments_are_tasks: true,
         health_outlives_daemon: true,
         unallocated_networks_fail_inspect: true,
+        scaling_keeps_failed_release: true,
         services_outlast_leader: true,
         requests_decide_serving: true,
         why_has_one_answer: true,
@@ -234,6 +237,7 @@ impl Rules {
     pub(crate) const MODEL_1_10: Self = Self {
         raft_log_is_preallocated: false,
         full_disks_refuse_clients: false,
+        scaling_keeps_failed_release: false,
         slow_disks_delay_containers: false,
         timeouts_include_round_trip: false,
         agents_dial_early: false,

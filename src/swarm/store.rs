@@ -18,7 +18,7 @@ mod transaction;
 #[doc(hidden)]
 pub use self::ChangeReason as Why;
 pub use lineage::{Lineage, LineageId};
-pub(crate) use releases::ReleaseRecord;
+pub(crate) use releases::{ReleaseRecord, Releases};
 pub(crate) use services::ServiceTotals;
 pub use state::{Change, Event, State};
 pub use table::{Key, Table};

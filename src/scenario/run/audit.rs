@@ -263,10 +263,10 @@ impl<'a> Audit<'a> {
     }
 
     /// Warns about a release that the command at `line` made.
-    pub(super) fn release_missed(&mut self, line: Option<usize>, release: &MissedRelease) {
+    pub(super) fn release_missed(&mut self, line: Option<usize>, release: &MissedRelease, message: &str) {
         let subject = format!("{}: ", release.service.name());
         let output = release.output.iter().map(|output| format!("\n{output}"));
-        let error = format!("{subject}{}{}", release.message(), String::from_iter(output));
+        let error = format!("{subject}{message}{}", String::from_iter(output));
         // One deployment can fail in several services.
         let mut earlier = self.warnings.0.iter_mut();
         if let Some(warning) = earlier.find(|it| (it.kind, it.line) == (WarningKind::FailedRelease, line))

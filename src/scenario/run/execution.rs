@@ -3,12 +3,14 @@
 use super::audit::Finished;
 use super::ledger::first_fault;
 use super::notes::Note;
+use super::releases::Update;
 use super::runner::{Runner, TIME_RESOLUTION};
 use super::verdicts::VerdictLog;
 use super::{Observations, Options, Outcome, PlannedFaults, Run};
 use crate::engine::{Duration, Time};
 use crate::scenario::{ExpectationOutcome, Plan, chaos};
 use crate::session::Session;
+use crate::session::undisturbed::Undisturbed;
 use std::collections::BTreeMap;
 
 /// A run in progress.
@@ -20,6 +22,8 @@ pub(crate) struct Execution<'a> {
     runner: Runner<'a>,
     /// The invariant violation or limit that stopped the run early.
     stop_reason: Option<String>,
+    /// Whether this is a negative control, whose releases fail by design.
+    is_control: bool,
 }
 
 /// A pause at an instant at which the runner reads the clock would skip that reading.
@@ -38,7 +42,7 @@ impl<'a> Execution<'a> {
         let mut session =
             Session::with_trace(&config, options.trace || words.any(|word| matches!(word, "why" | "journalctl")));
         runner.set_up(&mut session, plan);
-        Self { plan, session, planned, verdicts: None, runner, stop_reason: None }
+        Self { plan, session, planned, verdicts: None, runner, stop_reason: None, is_control: false }
     }
 
     /// Also records each change of the two verdicts, for the summary of a report. That does not change the run.
@@ -86,6 +90,17 @@ impl<'a> Execution<'a> {
     /// Stops every container for good. The session's recording will not replay.
     pub(super) fn destroy_application(&mut self) {
         self.session.destroy_application();
+        self.is_control = true;
+    }
+
+    /// Runs to the end without the disturbances, and returns the updates. There are none if the run stops early.
+    pub(super) fn finish_undisturbed(mut self, undisturbed: Undisturbed) -> Vec<Update> {
+        self.session.leave_undisturbed(undisturbed);
+        self.run_until(Time::ZERO + self.plan.duration, &mut |_| {});
+        if self.stop_reason.is_some() {
+            return Vec::new();
+        }
+        self.runner.releases.finish(self.session.world())
     }
 
     /// Like [`Self::finish`], and also calls `observer` at this interval, since an idle cluster has no events.
@@ -106,7 +121,7 @@ impl<'a> Execution<'a> {
 
     /// The outcome of a run that has ended.
     pub(crate) fn outcome(self) -> Outcome {
-        let Self { plan, mut session, planned, mut verdicts, mut runner, stop_reason: broken } = self;
+        let Self { plan, mut session, planned, mut verdicts, mut runner, stop_reason: broken, is_control } = self;
         let PlannedFaults { faults, mut stall } = planned;
         if let Some(verdicts) = verdicts.as_mut().filter(|_| broken.is_none()) {
             verdicts.sample(&session);
@@ -137,8 +152,11 @@ impl<'a> Execution<'a> {
         }
         let review = runner.review(plan, &session);
         // A run that stopped early has had no time for its releases, and its checks no chance to expect anything.
-        let missed_releases = if broken.is_none() { runner.releases.finish(session.world()) } else { Vec::new() };
-        notes.extend(runner.judge_releases(plan, &review, &missed_releases));
+        let updates =
+            if broken.is_none() && !is_control { runner.releases.finish(session.world()) } else { Vec::new() };
+        notes.extend(runner.judge_releases(plan, &review, &updates));
+        let mut missed_releases: Vec<_> = updates.into_iter().filter_map(|update| update.missed).collect();
+        missed_releases.sort_by_key(|release| release.at);
         let warnings = runner.warnings(&Finished {
             review: &review,
             session: &session,

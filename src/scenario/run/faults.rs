@@ -2,25 +2,13 @@
 
 use crate::engine::Time;
 use crate::observe::events::role_of;
+use crate::session::undisturbed::DISRUPTIONS;
 use crate::session::{CompletedCommand, Session};
 use crate::swarm::world::{AnyFault, FaultRole, PrivateFault, World};
 
 /// The most commands in a [`listing`].
 const MAX_LISTED: usize = 20;
 
-/// The Docker commands that act like a fault or its recovery.
-const DISRUPTIONS: [&str; 10] = [
-    "docker kill",
-    "docker stop",
-    "docker restart",
-    "docker pause",
-    "docker unpause",
-    "docker rm -f",
-    "docker rm --force",
-    "docker swarm leave",
-    "docker node rm",
-    "docker swarm init --force-new-cluster",
-];
 const REMOVALS: [&str; 2] = ["docker service rm", "docker stack rm"];
 
 /// The time and the command of each fault and recovery, random or not, in order.
@@ -28,7 +16,7 @@ pub(crate) fn of(session: &Session) -> Vec<(Time, String)> {
     let world = session.world();
     let injections = world.env.injections().filter(|(_, _, fault)| role_of(world, fault) != FaultRole::Setting);
     let mut faults: Vec<_> = injections.map(|(at, command, fault)| (at, description(world, command, fault))).collect();
-    let mut commands = disruptions(session);
+    let mut commands = successful(session, &DISRUPTIONS);
     let removals = successful(session, &REMOVALS);
     // A workload removes its services as a matter of routine.
     if removals.len() <= MAX_LISTED {
@@ -50,11 +38,6 @@ fn description(world: &World, command: &str, fault: &AnyFault) -> String {
         }
         _ => command.to_owned(),
     }
-}
-
-/// The Docker commands that have acted like a fault or its recovery.
-pub(super) fn disruptions(session: &Session) -> Vec<&CompletedCommand> {
-    successful(session, &DISRUPTIONS)
 }
 
 fn successful<'a>(session: &'a Session, patterns: &[&str]) -> Vec<&'a CompletedCommand> {

@@ -1,16 +1,16 @@
 //! What the commands and faults of a run did: the names that they used, and when they disturbed the cluster.
 
-use super::intent::ReleaseCommands;
+use super::releases::ReleaseCommands;
 use crate::docker::command_named;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::observe::events::role_of;
 use crate::observe::{WorldView, nearest};
 use crate::predicate::{NameKind, TextTest};
-use crate::session::{CompletedCommand, Session, TerminalId};
+use crate::session::{CompletedCommand, Session};
 use crate::swarm::daemon::image::{catalogue_name, familiar, repository, tagged};
 use crate::swarm::world::{AnyFault, Fault, FaultRole};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A fault, a repair, or a docker command that changes the cluster.
@@ -59,8 +59,6 @@ pub(crate) struct Ledger {
     /// The time, image and text of each `image` command.
     pub(super) image_commands: Vec<(Time, String, String)>,
     pub(super) release_commands: ReleaseCommands,
-    /// When each terminal last ended a Docker command.
-    docker_ends: BTreeMap<TerminalId, Time>,
 }
 
 impl Ledger {
@@ -96,8 +94,7 @@ impl Ledger {
             }
             _ => return self.release_commands.add_other(command, session.world().now()),
         };
-        self.release_commands.add_docker(name, command);
-        self.docker_ends.insert(command.terminal, session.world().now());
+        self.release_commands.add_docker(name, command, session.world().now());
         let arguments = || arguments.iter().flat_map(|word| word.splitn(2, '='));
         let values = || arguments().filter(|word| !word.starts_with('-')).map(str::to_owned);
         match name {
@@ -253,14 +250,9 @@ impl Ledger {
         has(&tagged(name)) && !has(name) && !containers.any(|container| &*container.image == name)
     }
 
-    /// When a terminal last ended a Docker command. One that still runs ends now.
-    pub(super) fn last_docker_end(&self, terminal: TerminalId) -> Option<Time> {
-        self.docker_ends.get(&terminal).copied()
-    }
-
     /// Whether an `image` command has changed this image since a time.
     pub(super) fn redefines_image(&self, image: &str, since: Time) -> bool {
-        self.image_commands.iter().any(|(at, reference, _)| *at >= since && describes(reference, image))
+        self.image_commands.iter().any(|(at, reference, _)| *at >= since && tagged(reference) == tagged(image))
     }
 
     /// Whether any command or service used an image that the definition for `reference` describes.

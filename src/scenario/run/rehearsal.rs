@@ -86,7 +86,7 @@ fn survey(plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> Survey {
 }
 
 /// Checks and measures only read the world, so leaving them out saves time and changes no event.
-fn without_checks(plan: &Plan) -> Plan {
+pub(super) fn without_checks(plan: &Plan) -> Plan {
     let mut plan = plan.clone();
     plan.expectations.clear();
     plan.sometimes.clear();

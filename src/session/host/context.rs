@@ -80,6 +80,11 @@ impl<'a> Context<'a> {
         self.session.pinned.fault_terminal.is_none_or(|only| only == self.terminal)
     }
 
+    /// Whether this is a rerun that leaves out the fault.
+    pub(super) fn omits(&self, fault: &AnyFault) -> bool {
+        self.session.omits_fault(self.terminal, fault)
+    }
+
     /// Injects a fault as if the lab command `text` had been typed.
     pub(super) fn inject(&mut self, fault: impl Into<AnyFault>, text: &str) -> Result<(), Text> {
         self.session.inject(self.terminal, fault, text)?;

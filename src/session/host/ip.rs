@@ -89,16 +89,14 @@ fn try_run(context: &mut Context, args: &[String]) -> Result<String, Failure> {
         _ => return Err((1, notice(t!(ip_unsupported)))),
     }
     interface.configured |= object == "address";
-    if context.may_inject() {
+    if context.world().host(host).disk.node.is_none() {
+        interface.advertised = interface.addresses.first().map(|(address, _)| *address);
+    }
+    let fault = PrivateFault::Interface(host, interface).into();
+    if !context.omits(&fault) {
         // `why` reruns faults from another host.
         let text = format!("ssh {} ip {}", context.world().env.name(host), args.join(" "));
-        if context.world().host(host).disk.node.is_none() {
-            interface.advertised = interface.addresses.first().map(|(address, _)| *address);
-        }
-        context
-            .world_mut()
-            .inject(PrivateFault::Interface(host, interface), &text)
-            .map_err(|error| (1, notice(error)))?;
+        context.world_mut().inject(fault, &text).map_err(|error| (1, notice(error)))?;
         context.note_write();
     }
     Ok(String::new())

@@ -69,12 +69,23 @@ pub fn create(spec: &api::ServiceSpec, tx: &mut Transaction, ids: &mut Ids, seed
     Ok(Response::ServiceCreated { id: id.text(), warnings: Vec::new() })
 }
 
-/// Updates a service or, with `rollback`, restores its previous spec. A rollback also validates `spec`.
-pub fn update(
+/// What a request to update a service asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum UpdateKind {
+    /// The previous spec. The request's own is only validated.
+    Rollback,
+    /// This spec as a whole, as a stack file gives it.
+    Deployment,
+    /// A change of the present spec, which may be only a scaling.
+    Edit,
+}
+
+/// Updates a service, or restores its previous spec.
+pub(crate) fn update(
     id: &str,
     version: u64,
     spec: &api::ServiceSpec,
-    rollback: bool,
+    kind: UpdateKind,
     tx: &mut Transaction,
 ) -> Result<Response, ApiError> {
     let service = find(tx.state(), id)?;
@@ -93,11 +104,15 @@ pub fn update(
     if spec.name != *service.name() {
         return Err(ApiError::grpc(Code::Unimplemented, "renaming services is not supported"));
     }
-    if rollback {
+    if kind == UpdateKind::Rollback {
         return roll_back(&service, version, tx);
     }
     check_version(&service, version)?;
     check_limits(spec.mode, Some(&service), tx.state())?;
+    if kind == UpdateKind::Edit && is_scaling(&service.spec.api, &spec.api) {
+        // The store's record of releases recognises a scaling by this.
+        spec.task = service.spec.task.clone();
+    }
     let mut updated = (*service).clone();
     updated.previous_spec = Some(service.spec.clone());
     updated.previous_spec_version = service.spec_version;
@@ -107,6 +122,14 @@ pub fn update(
     next_job_iteration(&mut updated, tx);
     tx.put_service(updated, ChangeReason::Request);
     Ok(Response::ServiceUpdated { warnings: Vec::new() })
+}
+
+/// Whether at most the replica count changes. A stack's service that does not change at all was deployed again.
+fn is_scaling(old: &api::ServiceSpec, new: &api::ServiceSpec) -> bool {
+    if old.mode == new.mode {
+        return old == new && !new.labels.contains_key("com.docker.stack.namespace");
+    }
+    *old == api::ServiceSpec { mode: old.mode.clone(), ..new.clone() }
 }
 
 /// Starts a new iteration if the service is a job. Every update of a job reruns it.
@@ -320,7 +343,10 @@ mod tests {
             // The mode is checked before the name and the version.
             let mut changed = spec(mode);
             changed.name = "other".into();
-            assert_eq!(write(&mut state, |tx, _| update("web", 99, &changed, false, tx)), Err(text.to_owned()));
+            assert_eq!(
+                write(&mut state, |tx, _| update("web", 99, &changed, UpdateKind::Edit, tx)),
+                Err(text.to_owned())
+            );
         }
     }
 
@@ -331,12 +357,12 @@ mod tests {
         for (iteration, total) in [(1, 2), (2, 3)] {
             let version = only_service(&state).meta.version;
             let next = spec(job(Some(1), Some(total)));
-            assert_eq!(write(&mut state, |tx, _| update("web", version, &next, false, tx)), Ok(()));
+            assert_eq!(write(&mut state, |tx, _| update("web", version, &next, UpdateKind::Edit, tx)), Ok(()));
             assert_eq!(only_service(&state).job_status.map(|status| status.iteration), Some(iteration));
         }
         let version = only_service(&state).meta.version;
         let same = spec(job(None, None));
-        assert_eq!(write(&mut state, |tx, _| update("web", version, &same, true, tx)), Ok(()));
+        assert_eq!(write(&mut state, |tx, _| update("web", version, &same, UpdateKind::Rollback, tx)), Ok(()));
         assert_eq!(only_service(&state).spec.api.mode, job(Some(1), Some(2)));
         assert_eq!(only_service(&state).job_status.map(|status| status.iteration), Some(3));
     }

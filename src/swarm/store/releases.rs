@@ -9,13 +9,13 @@ use crate::engine::Time;
 use crate::swarm::object::{Mode, Service, ServiceKey, ServiceSpec, Task, TaskState, UpdateState};
 use std::sync::Arc;
 
+/// The record of each service. A clone is cheap.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Releases {
+pub(crate) struct Releases {
     of_service: Table<ServiceKey, Arc<ReleaseRecord>>,
-    failures: u64,
 }
 
-/// A request that created, updated or rolled back a service. Jobs have none.
+/// A request that created, updated or rolled back a service. Jobs have none. A scaling does not replace a failed one.
 #[derive(Clone, Debug)]
 pub(crate) struct ReleaseRecord {
     pub(crate) spec: Arc<ServiceSpec>,
@@ -46,9 +46,14 @@ impl State {
         self.releases.of_service.get(service)
     }
 
-    /// How many releases have been paused or rolled back so far.
-    pub(crate) fn failed_releases(&self) -> u64 {
-        self.releases.failures
+    /// The services whose record differs from that in `known`, which is then brought up to date.
+    pub(crate) fn changed_releases(&self, known: &mut Releases) -> Vec<ServiceKey> {
+        let mut changed = Vec::new();
+        if !self.releases.of_service.is_shared_with(&known.of_service) {
+            self.releases.of_service.diff(&known.of_service, &mut |service| changed.push(service));
+            *known = self.releases.clone();
+        }
+        changed
     }
 
     /// Whether a service has all its replicas, and each task that is meant to run does.
@@ -76,8 +81,10 @@ impl State {
         }
         // A request keeps the spec that it replaces, whereas an updater's rollback discards it.
         let is_request = has_new_spec && (old.is_none() || new.previous_spec.is_some());
+        // The control API shares the task's spec only if the request is a scaling.
+        let is_scaling = old.is_some_and(|old| Arc::ptr_eq(&old.spec.task, &new.spec.task));
         let mut record = match self.release_record(new.key) {
-            Some(record) if !is_request => ReleaseRecord::clone(record),
+            Some(record) if !is_request || (is_scaling && record.failure.is_some()) => ReleaseRecord::clone(record),
             _ => ReleaseRecord {
                 spec: new.spec.clone(),
                 replaced: old.map(|old| old.spec.clone()),
@@ -91,18 +98,28 @@ impl State {
         let is_paused = matches!(state, Some(UpdateState::Paused | UpdateState::RollbackPaused));
         if record.failure.is_none() && (rolled_back || is_paused) {
             record.failure = Some(UpdateFailure { at: new.meta.updated_at, rolled_back, task: self.blamed_task(new) });
-            self.releases.failures += 1;
         }
-        record.has_converged = !has_rollout(new) && (record.has_converged || self.is_converged(new));
+        record.has_converged = !has_rollout(new) && (record.has_converged || self.is_delivered(new, &record));
         self.releases.of_service.put(new.key, Arc::new(record));
     }
 
     /// Follows the start of a task, which must have been applied.
     pub(super) fn track_convergence(&mut self, service: ServiceKey) {
-        let is_open = self.release_record(service).is_some_and(|record| !record.has_converged);
-        if is_open && self.services.get(service).is_some_and(|own| !has_rollout(own) && self.is_converged(own)) {
+        let Some(record) = self.release_record(service).filter(|record| !record.has_converged) else { return };
+        if self.services.get(service).is_some_and(|own| !has_rollout(own) && self.is_delivered(own, record)) {
             self.releases.of_service.update(service, |record| Arc::make_mut(record).has_converged = true);
         }
+    }
+
+    /// Whether every replica runs. After a failure, a scaling must also have resumed the update without a further one,
+    /// because replicas that keep crashing can all run for a moment.
+    fn is_delivered(&self, service: &Service, record: &ReleaseRecord) -> bool {
+        if record.failure.is_none() {
+            return self.is_converged(service);
+        }
+        let Some(status) = &service.update_status else { return false };
+        let mut recent = self.tasks_of_service(service.key).filter(|task| task.status.applied_at >= status.started_at);
+        self.is_converged(service) && !recent.any(|task| has_ended_by_itself(task))
     }
 
     pub(super) fn forget_release(&mut self, service: ServiceKey) {
@@ -114,6 +131,10 @@ impl State {
         let (_, id) = service.update_status.as_ref()?.message.rsplit_once(' ')?;
         self.tasks_of_service(service.key).rfind(|task| task.id.has_text(id)).cloned()
     }
+}
+
+fn has_ended_by_itself(task: &Task) -> bool {
+    matches!(task.status.state, TaskState::Complete | TaskState::Failed | TaskState::Rejected)
 }
 
 fn update_state(service: &Service) -> Option<UpdateState> {

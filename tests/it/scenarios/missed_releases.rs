@@ -1,4 +1,4 @@
-//! A release that does not arrive is a warning, unless the scenario shows that it was meant.
+//! A release that does not arrive is a warning, unless the scenario shows that it was meant, or a fault has stopped it.
 
 use crate::support::sandbox::Sandbox;
 use crate::support::{root, sample};
@@ -136,10 +136,24 @@ fn only_a_sign_that_the_failure_was_meant_makes_it_a_note() {
         ("pause", step("50s", r#"wait until services["web"].update.state == "paused""#)),
         ("pause", step("90s", "docker service inspect web | grep -q paused")),
         ("pause", step("70s", "docker service rollback -d web")),
-        ("rollback", step("90s", "docker service rm web")),
         ("rollback", step("0s", "image nginx:1.27 exits=1")),
-        ("rollback", step("47s", "kill w2")),
-        ("pause", step("10s", "registry down")),
+        ("rollback", step("70s", "docker service update -d --image nginx:1.27 web")),
+        ("pause", step("70s", "docker service update -d --health-cmd true web")),
+        (
+            "rollback",
+            step("90s", r#"[ $(docker service inspect -f '{{.UpdateStatus.State}}' web) = rollback_completed ]"#),
+        ),
+        ("rollback", step("90s", r#"docker service inspect web | grep -q '"State": "rollback'"#)),
+        (
+            "rollback",
+            format!("{}[[output]]\nstep = \"extra\"\ncontains = \"Complete\"", step("90s", "docker service ps web")),
+        ),
+        ("rollback", check(r#"services.exists(s, s.release == "rolled_back")"#)),
+        ("rollback", check(r#"tasks.exists(t, t.service == "web" && t.state == "complete")"#)),
+        (
+            "rollback",
+            step("80s", "docker service scale -d web=2") + &check(r#"services["web"].release == "rolled_back""#),
+        ),
     ];
     let unmeant = [
         ("rollback", String::new()),
@@ -154,6 +168,46 @@ fn only_a_sign_that_the_failure_was_meant_makes_it_a_note() {
         ("rollback", step("90s", "docker service scale -d web=2")),
         ("rollback", step("0s", "image nginx:1.27 pull=3s")),
         ("rollback", step("5s", "kill w2")),
+        ("rollback", step("47s", "kill w2")),
+        (
+            "rollback",
+            step("47s", "clock w2 +1s; docker node update --availability drain w1; ssh w2 ufw --force enable"),
+        ),
+        ("pause", step("10s", "registry down")),
+        ("rollback", step("90s", "docker service rm web")),
+        (
+            "rollback",
+            step("90s", "docker service rm web") + &check(r#"truth.containers.all(c, c.image_name != "nginx:1.27")"#),
+        ),
+        ("rollback", step("70s", "docker service update -d --force web")),
+        ("rollback", step("70s", "docker service update -d --env-add DEBUG=1 web")),
+        ("rollback", step("90s", "docker service inspect web | grep -q rollback")),
+        ("rollback", step("90s", "docker service inspect db | grep -qi rollback")),
+        ("pause", step("90s", "echo paused | grep -q paused")),
+        (
+            "rollback",
+            format!(
+                "{}[[output]]\nstep = \"extra\"\ncontains = \"rollback\"",
+                step("90s", "docker service inspect web")
+            ),
+        ),
+        (
+            "rollback",
+            format!(
+                "{}[[output]]\nstep = \"extra\"\ncontains = \"Failed\"",
+                step("70s", "crash db.1; wait 9s; docker service ps db")
+            ),
+        ),
+        ("rollback", check(r#"truth.containers.exists(c, c.running && c.image_name == "redis:latest")"#)),
+        (
+            "rollback",
+            step("70s", "crash db.1") + &check(r#"tasks.exists(t, t.service == "db" && t.state == "failed")"#),
+        ),
+        (
+            "rollback",
+            step("0s", "docker service create -d --name old nginx:1.26")
+                + &check(r#"truth.containers.exists(c, c.image_name == "nginx:1.26")"#),
+        ),
     ];
     let sandbox = Sandbox::empty("missed-intent");
     for (is_meant, additions) in [(true, &meant[..]), (false, &unmeant[..])] {
@@ -188,4 +242,141 @@ fn an_accepted_failure_is_still_a_note() {
     sandbox.write("s.toml", &format!("accept = [\"failed_release\"]\n{RELEASE}"));
     let (status, report) = json(&sandbox, "run s.toml --strict");
     assert_eq!((status, count(&report, "notes")), (Some(0), 1), "{report:#}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn nothing_unrelated_excuses_a_broken_release() {
+    let sandbox = cases("unrelated");
+    for name in ["typo", "other-service", "excused", "cleanup", "drained", "waits-for-fault", "stuck-then-removed"] {
+        let (status, report) = json(&sandbox, &format!("run {name}.toml"));
+        assert_eq!(
+            (status, count(&report, "warnings"), count(&report, "notes")),
+            (Some(1), 1, 0),
+            "{name}: {report:#}"
+        );
+    }
+}
+
+/// A sound release, which the steps of a test disturb.
+const SOUND: &str = r#"
+format = 1
+name = "sound"
+duration = "4m"
+cluster = { managers = 3, workers = 2 }
+
+[[step]]
+at = "10s"
+run = "docker service create -d --name web --constraint node.hostname==w1 --update-failure-action rollback nginx:1.26"
+"#;
+
+#[test]
+#[ignore = "slow"]
+fn a_fault_excuses_a_release_that_arrives_without_it() {
+    let update = "docker service update -d --image nginx:1.27 web";
+    let label = "docker node update --label-add disk=ssd w1";
+    let to_label = "docker service update -d --constraint-add node.labels.disk==ssd --image nginx:1.27 web";
+    let excused = [
+        step("1m", &format!("kill w1; {update}")),
+        step("5s", &format!("kill w1; wait 1m; {update}")),
+        step("1m", &format!("registry down; {update}")),
+        step("1m", &format!("docker node update --availability drain w1; {update}")),
+        step("1m", &format!("ssh w1 docker swarm leave; {update}")),
+        step("1m", &format!("kill w1; wait until nodes['w1'].status == 'down'; {update}")),
+        step(
+            "1m",
+            &format!(
+                "kill w1; wait until nodes['w1'].status == 'ready' && time > 1000 for up to 30s; [ $? = 1 ] && {update}"
+            ),
+        ),
+        step("1m", &format!("set -e; kill w2; wait 5s; boot w2; kill w1; {update}")),
+        step("1m", &format!("{label}; kill w1; {to_label}")),
+        step("0s", &format!("{label}; wait 1m; docker node update --label-rm disk w1; {to_label}")),
+        step(
+            "1m",
+            &format!(
+                "{update}; wait until tasks.exists(t, t.image_name == 'nginx:1.27' && t.state == 'running'); crash web.1"
+            ),
+        ),
+        step("1m", &format!("kill w1; {update}; wait 2m; docker service rm web")),
+    ];
+    let unexcused = [
+        step("0s", &format!("docker node update --availability drain w1; wait 1m; kill w2; {update}")),
+        step("0s", &format!("link w1 down; wait 1m; kill w2; {update}")),
+        step("1m", &format!("kill w1; {to_label}")),
+        // Without the fault, the release is never made.
+        step("1m", &format!("kill w1; wait 30s; docker node ls | grep -q Down && {update}")),
+        // Neither does the rerun have the time to deliver it.
+        step("1m", &format!("kill w1; wait 2m59s; {update}")),
+    ];
+    let sandbox = Sandbox::empty("missed-rerun");
+    for (is_excused, steps) in [(true, &excused[..]), (false, &unexcused[..])] {
+        for step in steps {
+            sandbox.write("s.toml", &format!("{SOUND}\n{step}"));
+            let (_, report) = json(&sandbox, "run s.toml");
+            let counts = (count(&report, "notes"), count(&report, "warnings"));
+            assert_eq!(counts, if is_excused { (1, 0) } else { (0, 1) }, "{step}: {report:#}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_lost_quorum_does_not_hide_a_broken_release() {
+    let sandbox = Sandbox::empty("missed-hidden");
+    let release = "docker service update -d --image alpine --args 'sleep 3' web";
+    let started = "wait until tasks.exists(t, t.image_name == 'alpine:latest' && t.state == 'running')";
+    for repair in ["", "; wait 1m; boot m2 m3"] {
+        let script = format!("{release}; {started}; kill m2 m3{repair}");
+        sandbox.write("s.toml", &format!("{SOUND}\n{}", step("1m", &script)));
+        let (_, report) = json(&sandbox, "run s.toml");
+        assert_eq!(count(&report, "warnings"), 1, "{script}: {report:#}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_scaling_does_not_clear_a_failed_release() {
+    let sandbox = cases("scaling");
+    for name in ["autoscaler", "no-room"] {
+        let (status, report) = json(&sandbox, &format!("run {name}.toml"));
+        assert_eq!((status, count(&report, "warnings")), (Some(1), 0), "{name}: {report:#}");
+    }
+    sandbox.edit("autoscaler.toml", r#"== "arrived""#, r#"== "rolled_back""#);
+    sandbox.ok("run autoscaler.toml", "");
+    let scalings =
+        ["docker service scale -d web=3", "docker service update -d --replicas 0 web", "docker service scale -d web=1"];
+    for (action, state) in [("rollback", "rolled_back"), ("pause", "paused")] {
+        for scaling in scalings {
+            let check = check(&format!(r#"services["web"].release == "{state}""#));
+            sandbox.write("s.toml", &format!("{RELEASE}\n{}{check}", step("70s", scaling)));
+            sandbox.ok(&format!("run s.toml --strict --set action={action}"), "");
+        }
+    }
+}
+
+#[test]
+fn a_paused_release_arrives_if_a_scaling_resumes_it_after_the_repair() {
+    let mut lab = swarmlab::Lab::new(1, 1);
+    lab.run("image app:1 listen=80; docker service create -q --name web --replicas 8 app:1").unwrap();
+    lab.run("image app:2 exits=1; docker service update -d --image app:2 web; wait 1m").unwrap();
+    lab.run("docker service scale -d web=9; wait 1m").unwrap();
+    lab.check("services['web'].release == 'paused'").unwrap();
+    lab.run("image app:2 ok; wait 1m; docker service scale -d web=10; wait 2m").unwrap();
+    lab.check("services['web'].release == 'arrived'").unwrap();
+}
+
+#[test]
+fn a_stack_file_with_another_replica_count_arrives_after_a_rollback() {
+    let deploy = |tag: &str, replicas: u32| {
+        let deploy = format!("{{replicas: {replicas}, update_config: {{failure_action: rollback}}}}");
+        format!(
+            "echo 'services: {{web: {{image: \"nginx:{tag}\", deploy: {deploy}}}}}' | docker stack deploy -d -c - shop; wait 1m"
+        )
+    };
+    let mut lab = swarmlab::Lab::new(1, 1);
+    for (tag, replicas, state) in [("1.26", 1, "arrived"), ("1.72", 2, "rolled_back"), ("1.26", 2, "arrived")] {
+        lab.run(&deploy(tag, replicas)).unwrap();
+        lab.check(&format!("services['shop_web'].release == '{state}'")).unwrap();
+    }
 }

@@ -1,121 +1,108 @@
-//! Decides whether a scenario shows that a release was meant not to arrive. Only then is that no warning.
+//! Decides whether a release that did not arrive is a warning. It is a note if the scenario shows that this was meant, or
+//! if a rerun shows that a fault has stopped it.
 
-use super::evidence::Review;
-use super::faults;
-use super::ledger::{DETECTION_TIME, Disturbance, DisturbanceKind};
-use super::releases::MissedRelease;
+use super::MissedRelease;
+use super::commands::Request;
+use super::log::{Delivery, Update};
+use super::rerun::{Rerun, Reruns};
+use super::settings::differences;
 use crate::engine::{Duration, Time};
 use crate::observe::release::ReleaseState;
-use crate::predicate::{Arrival, Condition};
+use crate::predicate::{Arrival, Condition, ReleaseFailure};
+use crate::scenario::run::evidence::Review;
 use crate::scenario::warning::WarningKind;
 use crate::scenario::{EndCondition, OutputRule, Plan};
-use crate::session::shell::verb::{LabCommand, Verb, parse_command};
-use crate::session::{CompletedCommand, TerminalId};
+use crate::session::TerminalId;
 use crate::swarm::daemon::image::tagged;
+use crate::swarm::object::ServiceSpec;
 
-/// The commands that bear on releases.
-#[derive(Clone, Debug, Default)]
-pub(super) struct ReleaseCommands {
-    requests: Vec<Request>,
-    /// The conditions of successful waits, and when they held.
-    waits: Vec<(Time, Condition)>,
-    /// When a shell's test found a word that only a failed release has.
-    tests: Vec<Time>,
-}
+/// What Docker says of a rollback, or of an update that it has given up on.
+const FAILED_STATUSES: [&str; 9] = [
+    "rollback_completed",
+    "rollback_started",
+    "rollback_paused",
+    "rollback completed",
+    "rollback paused",
+    "rollback: ",
+    "service update paused",
+    "update paused",
+    "paused",
+];
 
-/// A command that has given services a new spec.
-#[derive(Clone, Debug)]
-pub(super) struct Request {
-    at: Time,
-    pub(super) terminal: TerminalId,
-    /// Such as `service update`.
-    pub(super) name: &'static str,
-    arguments: Vec<String>,
-    has_failed: bool,
-}
-
-impl ReleaseCommands {
-    pub(super) fn add_docker(&mut self, name: &'static str, command: &CompletedCommand) {
-        if command.changed && matches!(name, "service update" | "service rollback" | "stack deploy" | "lab-api") {
-            self.requests.push(Request {
-                at: command.started(),
-                terminal: command.terminal,
-                name,
-                arguments: command.words.clone(),
-                has_failed: command.status != 0,
-            });
-        }
-    }
-
-    /// `now` is when the command ended.
-    pub(super) fn add_other(&mut self, command: &CompletedCommand, now: Time) {
-        let words = || command.words.iter().map(String::as_str);
-        match command.program() {
-            _ if command.status != 0 => {}
-            "wait" if words().nth(1) == Some("until") => {
-                if let Ok(LabCommand::Verb(Verb::WaitUntil { condition, .. })) = parse_command(&command.words.join(" "))
-                {
-                    self.waits.extend(Condition::parse(&condition).map(|condition| (now, condition)));
-                }
-            }
-            "grep" | "test" | "[" | "[[" if tests_for_failure(&command.words) => self.tests.push(now),
-            _ => {}
-        }
-    }
-
-    /// The command that made a release: the last that names its service or its stack, or else the last of all.
-    pub(super) fn request_of(&self, release: &MissedRelease) -> Option<&Request> {
-        let service = &release.service;
-        let stack = service.spec.api.labels.get("com.docker.stack.namespace");
-        let mut earlier = self.requests.iter().filter(|request| request.at <= release.at);
-        let named = earlier
-            .clone()
-            .filter(|request| request.arguments.iter().any(|word| *word == **service.name() || Some(word) == stack));
-        named.max_by_key(|request| request.at).or_else(|| earlier.next_back())
-    }
-}
-
-/// Whether the arguments of a shell's test ask for a status that only a failed release has.
-fn tests_for_failure(words: &[String]) -> bool {
-    let is_negated = words.iter().any(|word| ["!", "!=", "-v"].contains(&word.as_str()));
-    // A pattern with alternatives may match a success too.
-    let mut patterns = words.iter().filter(|word| !word.contains('|'));
-    !is_negated && patterns.any(|word| word.contains("paused") || word.contains("rollback"))
+/// A warning or a note.
+pub(in crate::scenario::run) struct Judgement {
+    pub(in crate::scenario::run) release: MissedRelease,
+    /// Follows the name of the service.
+    pub(in crate::scenario::run) message: String,
+    pub(in crate::scenario::run) is_excused: bool,
 }
 
 /// What a finished run says about its releases.
-pub(super) struct Intent<'a> {
-    pub(super) plan: &'a Plan,
-    pub(super) review: &'a Review<'a>,
+pub(in crate::scenario::run) struct Intent<'a> {
+    pub(in crate::scenario::run) plan: &'a Plan,
+    pub(in crate::scenario::run) review: &'a Review<'a>,
+    pub(in crate::scenario::run) updates: &'a [Update],
     /// When each expectation with `eventually` first held.
-    pub(super) held_at: &'a [Option<Time>],
+    pub(in crate::scenario::run) held_at: &'a [Option<Time>],
     /// The last terminal of each step.
-    pub(super) terminals: &'a [Option<TerminalId>],
+    pub(in crate::scenario::run) terminals: &'a [Option<TerminalId>],
 }
 
 impl Intent<'_> {
     /// The step that made a release, and its command.
-    pub(super) fn origin(&self, release: &MissedRelease) -> Option<(usize, &Request)> {
+    pub(in crate::scenario::run) fn origin(&self, release: &MissedRelease) -> Option<(usize, &Request)> {
         let request = self.review.ledger.release_commands.request_of(release)?;
         Some((self.terminals.iter().position(|own| *own == Some(request.terminal))?, request))
     }
 
-    /// The reason why a release that did not arrive is only a note, as a clause.
-    pub(super) fn excuse(&self, release: &MissedRelease) -> Option<&'static str> {
-        let origin = self.origin(release);
-        let repeats = origin.and_then(|(step, _)| self.plan.steps.get(step)).is_some_and(|step| step.repeat.is_some());
+    /// `None` if there is nothing to say about an update.
+    pub(in crate::scenario::run) fn judge(&self, update: &Update, reruns: &mut Reruns<'_>) -> Option<Judgement> {
+        let Some(release) = &update.missed else { return self.hidden_failure(update, reruns) };
+        let (clause, is_excused) = match self.excuse(update, release) {
+            Some(excuse) => (Some(excuse.to_owned()), true),
+            None => self.weigh(release, reruns.of(update, release.at)),
+        };
+        let message = match clause {
+            Some(clause) => format!("{}; {clause}", release.message()),
+            None => release.message(),
+        };
+        Some(Judgement { release: release.clone(), message, is_excused })
+    }
+
+    /// What a rerun adds to the message, and whether that excuses the release.
+    fn weigh(&self, release: &MissedRelease, rerun: Rerun) -> (Option<String>, bool) {
+        match rerun {
+            Rerun::Arrived => (Some("it arrives in a rerun without the faults".into()), true),
+            Rerun::Missed(other) if other.state == release.state && release.error.is_some() => {
+                (Some("it also fails in a rerun without the faults".into()), false)
+            }
+            Rerun::Missed(other) => (Some(in_rerun(&other)), false),
+            _ if self.is_healthy(release) => (Some("no task had failed".into()), true),
+            Rerun::Undecided => (Some("a rerun without the faults did not complete it either".into()), false),
+            Rerun::Needless => (None, false),
+        }
+    }
+
+    /// A lost leader stops monitoring an update, which then seems to succeed.
+    fn hidden_failure(&self, update: &Update, reruns: &mut Reruns<'_>) -> Option<Judgement> {
+        if update.delivery != Delivery::Doubtful {
+            return None;
+        }
+        let Rerun::Missed(release) = reruns.of(update, update.ended_at) else { return None };
+        if self.excuse(update, &release).is_some() {
+            return None;
+        }
+        Some(Judgement { message: in_rerun(&release), release: *release, is_excused: false })
+    }
+
+    /// How the scenario shows that a release was meant not to arrive, as a clause.
+    fn excuse(&self, update: &Update, release: &MissedRelease) -> Option<&'static str> {
         Some(if release.has_faulty_image {
             "the scenario made that image faulty"
-        } else if self.is_expected(release) {
+        } else if self.is_expected(update, release) {
             "a check expects that"
-        } else if self.is_handled(release) {
+        } else if self.is_noticed(update, release) || self.is_corrected(update, release) {
             "a step deals with that"
-        } else if self.is_interrupted(release) {
-            "a fault may have interrupted it"
-        } else if release.state == ReleaseState::UnderWay
-            && (release.is_progressing || (repeats && release.error.is_none()))
-        {
-            "no task had failed"
         } else if self.plan.accepted.contains(&WarningKind::FailedRelease) {
             "the scenario accepts that"
         } else {
@@ -123,42 +110,70 @@ impl Intent<'_> {
         })
     }
 
-    fn is_interrupted(&self, release: &MissedRelease) -> bool {
+    /// Whether an update had merely not ended yet.
+    fn is_healthy(&self, release: &MissedRelease) -> bool {
+        let step = self.origin(release).and_then(|(step, _)| self.plan.steps.get(step));
+        let repeats = step.is_some_and(|step| step.repeat.is_some());
+        !release.has_trouble() && (release.is_progressing || repeats)
+    }
+
+    /// Whether a step has seen the failure. A client's error is the business of `failed_step`.
+    fn is_noticed(&self, update: &Update, release: &MissedRelease) -> bool {
         let commands = &self.review.ledger.release_commands;
-        let start = commands.request_of(release).map_or(release.record.requested_at, |request| request.at);
-        // Swarm may still assign tasks to a node that has just failed.
-        let period = start - DETECTION_TIME..=release.at;
-        let is_fault = |it: &Disturbance| it.kind == DisturbanceKind::Fault || it.command.contains("node update");
-        release.met_fault
-            || self.review.disturbances.iter().any(|it| is_fault(it) && period.contains(&it.at))
-            || faults::disruptions(self.review.session).iter().any(|it| (start..=release.at).contains(&it.started()))
-    }
-
-    /// Whether a step has seen the failure or moved on from it. A client's error is the business of `failed_step`.
-    fn is_handled(&self, release: &MissedRelease) -> bool {
-        let ledger = &self.review.ledger;
-        let commands = &ledger.release_commands;
         let since = failure_time(release);
-        let store = self.review.session.world().last_committed();
-        commands.request_of(release).is_some_and(|request| request.has_failed && release.state == ReleaseState::Paused)
-            || store.is_some_and(|store| release.is_superseded(store))
-            || commands
-                .waits
-                .iter()
-                .any(|(at, condition)| *at >= since && condition.expects_failure_of(arrival(release)))
-            || commands.tests.iter().any(|at| *at >= since)
-            || ledger.redefines_image(release.image(), since)
+        if release.state == ReleaseState::Paused && commands.has_client_failed(release) {
+            return true;
+        }
+        if commands.awaited_since(since).any(|(at, condition)| self.expects_failure(&condition, at, update, release)) {
+            return true;
+        }
+        commands.tests.iter().filter(|test| test.at >= since).any(|test| {
+            let rule = OutputRule::Matches(test.pattern.clone());
+            let outputs = commands.outputs_about(&release.service, test.terminal, since);
+            outputs.iter().any(|output| rule.fits(output) && !rule.fits(&without_status(output, release)))
+        })
     }
 
-    fn is_expected(&self, release: &MissedRelease) -> bool {
+    /// Whether the scenario has gone on to repair the image, or to correct, resume or withdraw the release.
+    fn is_corrected(&self, update: &Update, release: &MissedRelease) -> bool {
+        if update.delivery == Delivery::Complete && update.missed.is_some() {
+            return true;
+        }
+        if self.review.ledger.redefines_image(release.image(), failure_time(release)) {
+            return true;
+        }
+        let changed = differences(&update.replaced, &update.record.spec);
+        for later in self.later_updates(update) {
+            let revised = differences(&later.replaced, &later.record.spec);
+            let is_correction = !changed.is_disjoint(&revised) || later.record.spec.api == update.replaced.api;
+            // What follows a pause is built on the release's spec.
+            let is_resumption = release.state == ReleaseState::Paused && later.has_new_tasks();
+            match &later.missed {
+                None if later.delivery == Delivery::Complete && (is_correction || is_resumption) => return true,
+                Some(missed) if missed.is_progressing && !missed.has_trouble() => return is_correction,
+                // What follows another bad release is about that one.
+                Some(_) if !differences(&update.record.spec, &later.record.spec).is_empty() => return false,
+                _ => {}
+            }
+        }
+        false
+    }
+
+    fn later_updates(&self, update: &Update) -> impl Iterator<Item = &Update> {
+        let later = self.updates.iter().skip_while(|other| !std::ptr::eq(*other, update)).skip(1);
+        later.filter(|other| other.service.id == update.service.id)
+    }
+
+    fn is_expected(&self, update: &Update, release: &MissedRelease) -> bool {
         let plan = self.plan;
         let since = failure_time(release);
         let mut conditions = Vec::new();
         for (index, expectation) in plan.expectations.iter().chain(&plan.sometimes).enumerate() {
-            let decided = self.held_at.get(index).copied().flatten().unwrap_or(Time::ZERO + expectation.when.span().1);
+            let held_at = self.held_at.get(index).copied().flatten();
+            let (from, until) = expectation.when.span();
             // Before the failure, the old image runs anyway.
-            if decided >= since {
-                conditions.push(&expectation.condition);
+            if held_at.unwrap_or(Time::ZERO + until) >= since {
+                conditions.push((held_at.unwrap_or(Time::ZERO + from), &expectation.condition));
             }
         }
         let mut rules = Vec::new();
@@ -167,19 +182,53 @@ impl Intent<'_> {
         }
         for measure in &plan.measures {
             match &measure.until {
-                EndCondition::Holds(condition) if is_about_status(condition) => conditions.push(condition),
+                EndCondition::Holds(condition) if is_about_status(condition) => conditions.push((since, condition)),
                 EndCondition::Ran(ran) => rules.extend(ran.rules.iter().map(|rule| (ran.step.index, rule))),
                 _ => {}
             }
         }
-        conditions.iter().any(|condition| condition.expects_failure_of(arrival(release)))
-            || rules.iter().any(|(step, rule)| self.has_output_since(*step, since) && expects_failure(rule, release))
+        conditions.iter().any(|(at, condition)| self.expects_failure(condition, *at, update, release))
+            || rules.iter().any(|(step, rule)| self.matches_failure(*step, rule, release))
     }
 
-    fn has_output_since(&self, step: usize, since: Time) -> bool {
-        let terminal = self.terminals.get(step).copied().flatten();
-        terminal.is_some_and(|terminal| self.review.ledger.last_docker_end(terminal) >= Some(since))
+    /// `at` is the first time at which the condition is read.
+    fn expects_failure(&self, condition: &Condition, at: Time, update: &Update, release: &MissedRelease) -> bool {
+        let last = self.later_updates(update).last().unwrap_or(update);
+        // Once the service is gone, no replica runs the new image in either case.
+        if last.is_removed && at > last.ended_at {
+            return false;
+        }
+        condition.expects_failure_of(&ReleaseFailure {
+            release: arrival(&release.record.spec),
+            state: release.state,
+            earlier_image: &update.replaced.task.image,
+            tasks: &release.troubled_tasks,
+            is_latest: at <= update.ended_at,
+            other_services: release.other_services.iter().map(|spec| arrival(spec)).collect(),
+        })
     }
+
+    /// Whether a rule matches what Docker prints about this failure, and not what it prints about a success.
+    fn matches_failure(&self, step: usize, rule: &OutputRule, release: &MissedRelease) -> bool {
+        let Some(terminal) = self.terminals.get(step).copied().flatten() else { return false };
+        let outputs =
+            self.review.ledger.release_commands.outputs_about(&release.service, terminal, failure_time(release));
+        if outputs.is_empty() || matches_success(rule, release) {
+            return false;
+        }
+        if symptoms(release).iter().any(|symptom| rule.fits(symptom)) {
+            return true;
+        }
+        // `inspect` also prints the settings of a rollback, whether or not there was one.
+        let matches_status = statuses(release).iter().any(|status| rule.fits(status));
+        outputs
+            .iter()
+            .any(|output| (matches_status || rule.fits(output)) && !rule.fits(&without_status(output, release)))
+    }
+}
+
+fn in_rerun(release: &MissedRelease) -> String {
+    format!("in a rerun without the faults, {}", release.message())
 }
 
 /// Whether a condition would tell a failed release even before any other has been made, when the old image still runs.
@@ -187,8 +236,8 @@ fn is_about_status(condition: &Condition) -> bool {
     !condition.source().contains(".image")
 }
 
-fn arrival(release: &MissedRelease) -> Arrival<'_> {
-    Arrival { service: release.service.name(), image: release.image() }
+fn arrival(spec: &ServiceSpec) -> Arrival<'_> {
+    Arrival { service: &spec.name, image: &spec.task.image }
 }
 
 /// The first moment at which a check could see the failure. A task fails a little before the updater acts.
@@ -198,27 +247,45 @@ fn failure_time(release: &MissedRelease) -> Time {
     release.at - task.map_or(Duration::ZERO, |task| failure.at - task.status.applied_at)
 }
 
-/// Whether a rule matches what Docker prints about this failure, and not what it prints about a success.
-fn expects_failure(rule: &OutputRule, release: &MissedRelease) -> bool {
-    let success = [
-        "completed",
-        "update completed",
-        "Running",
-        "Shutdown",
-        "converged",
-        release.image(),
-        &tagged(release.image()),
-    ];
-    let mut failure = Vec::from(["Failed", "Rejected", "Pending"].map(str::to_owned));
-    if let Some(status) = &release.service.update_status {
-        failure.push(status.state.as_str().to_owned());
-        failure.push(format!("rollback: service update paused: {}", status.message));
+fn matches_success(rule: &OutputRule, release: &MissedRelease) -> bool {
+    let image = release.image();
+    let success = ["completed", "update completed", "Running", "Shutdown", "converged", image, &tagged(image)];
+    let named = format!("{} {}", release.service.name(), success.join(" "));
+    success.iter().chain([&&*named]).any(|text| rule.fits(text))
+}
+
+/// What lists of tasks and of services show after this failure.
+fn symptoms(release: &MissedRelease) -> Vec<String> {
+    let mut symptoms = Vec::from_iter(release.error.clone());
+    for state in ["Complete", "Failed", "Rejected", "Pending"] {
+        if release.troubled_tasks.iter().any(|task| task.status.state.as_str().eq_ignore_ascii_case(state)) {
+            symptoms.push(state.to_owned());
+        }
     }
     if release.state == ReleaseState::RolledBack {
-        let restored = &*release.service.spec.task.image;
-        failure.extend(["rollback_completed", "rollback completed", restored, &tagged(restored)].map(str::to_owned));
+        let restored = &release.service.spec.task.image;
+        symptoms.extend([restored.to_string(), tagged(restored)]);
     }
-    failure.extend(release.error.clone());
-    let named = format!("{} {}", release.service.name(), success.join(" "));
-    failure.iter().any(|text| rule.fits(text)) && !success.iter().chain([&&*named]).any(|text| rule.fits(text))
+    symptoms
+}
+
+/// The update statuses that this failure leads to, as Docker prints them.
+fn statuses(release: &MissedRelease) -> Vec<String> {
+    let mut statuses = Vec::new();
+    if let Some(status) = &release.service.update_status {
+        statuses.push(format!("rollback: service update paused: {}", status.message));
+        statuses.push(status.message.to_string());
+        statuses.push(status.state.as_str().to_owned());
+    }
+    if release.state == ReleaseState::RolledBack {
+        statuses.extend(["rollback_completed", "rollback completed"].map(str::to_owned));
+    }
+    statuses
+}
+
+/// An output without what it says about the status of a failed update.
+fn without_status(output: &str, release: &MissedRelease) -> String {
+    let own = statuses(release);
+    let all = own.iter().map(String::as_str).chain(FAILED_STATUSES);
+    all.fold(output.to_owned(), |text, status| text.replace(status, ""))
 }

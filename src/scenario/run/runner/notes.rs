@@ -3,9 +3,8 @@
 use super::Runner;
 use crate::predicate::BlindSpotKind;
 use crate::scenario::run::evidence::Review;
-use crate::scenario::run::intent::Intent;
 use crate::scenario::run::notes::Note;
-use crate::scenario::run::releases::MissedRelease;
+use crate::scenario::run::releases::{Intent, Judgement, Reruns, Update};
 use crate::scenario::warning::WarningKind;
 use crate::scenario::{ExpectationOutcome, Judge, Plan, StepRun, When};
 use crate::session::{Marker, Session, Transcript, Wording};
@@ -51,23 +50,25 @@ impl Runner<'_> {
         &mut self,
         plan: &Plan,
         review: &Review<'_>,
-        releases: &[MissedRelease],
+        updates: &[Update],
     ) -> Vec<Note> {
-        let intent = Intent { plan, review, held_at: &self.held_at(), terminals: &self.terminals };
+        let intent = Intent { plan, review, updates, held_at: &self.held_at(), terminals: &self.terminals };
+        let mut reruns = Reruns::new(plan, review);
+        let mut judgements: Vec<_> = updates.iter().filter_map(|update| intent.judge(update, &mut reruns)).collect();
+        judgements.sort_by_key(|judgement| judgement.release.at);
         let mut notes: Vec<Note> = Vec::new();
-        for release in releases {
-            let line = intent.origin(release).and_then(|(step, request)| {
+        for Judgement { release, message, is_excused } in judgements {
+            let line = intent.origin(&release).and_then(|(step, request)| {
                 let script = &self.steps[step].run;
                 plan.lines.of_command(step, script, script.rfind(request.name).unwrap_or(0))
             });
             let service = release.service.name();
-            match intent.excuse(release) {
-                None => self.audit.release_missed(line, release),
-                // A step that repeats gets one note.
-                Some(_) if notes.iter().any(|note| note.line == line && *note.subject == **service) => {}
-                Some(excuse) => {
-                    notes.push(Note::failed_release(service, line, format!("{}; {excuse}", release.message())))
-                }
+            // A step that repeats gets one note.
+            let has_note = notes.iter().any(|note| note.line == line && *note.subject == **service);
+            if !is_excused {
+                self.audit.release_missed(line, &release, &message);
+            } else if !has_note {
+                notes.push(Note::failed_release(service, line, message));
             }
         }
         notes

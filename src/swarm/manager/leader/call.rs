@@ -164,7 +164,7 @@ impl LeaderCall {
     pub(super) fn execute(&mut self, tx: &mut Transaction, members: &MembersView, cx: &mut Context<'_>) {
         match &self.kind {
             CallKind::Api(request) => {
-                self.response = Some(Arc::new(controlapi::write(request, tx, members, cx.ids, cx.seed)))
+                self.response = Some(Arc::new(controlapi::write(request, tx, members, cx.ids, cx.seed, cx.rules)))
             }
             CallKind::Join(request, host) => match controlapi::join(request, *host, tx, cx.ids) {
                 Ok(grant) => {

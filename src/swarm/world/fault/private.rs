@@ -96,6 +96,11 @@ impl World {
         Ok(())
     }
 
+    /// Whether a fault applies to the present state.
+    pub(crate) fn accepts(&self, fault: &AnyFault) -> bool {
+        self.check(fault).is_ok()
+    }
+
     fn check(&self, fault: &AnyFault) -> Result<(), FaultError> {
         match fault {
             AnyFault::Released(fault) => self.check_fault(fault),

@@ -1,0 +1,169 @@
+//! The commands of a run that bear on its releases: those that make, disturb, await or examine one.
+
+use super::MissedRelease;
+use crate::docker::compose::convert::NAMESPACE;
+use crate::engine::Time;
+use crate::predicate::Condition;
+use crate::session::shell::verb::{LabCommand, Verb, parse_command};
+use crate::session::undisturbed::{Disruption, WaitEnd};
+use crate::session::{CompletedCommand, TerminalId};
+use crate::swarm::object::Service;
+use regex::{Regex, RegexBuilder};
+use std::collections::{BTreeMap, VecDeque};
+
+#[derive(Clone, Debug, Default)]
+pub(in crate::scenario::run) struct ReleaseCommands {
+    requests: Vec<Request>,
+    pub(super) disruptions: Vec<(Time, Disruption)>,
+    waits: Vec<Wait>,
+    pub(super) tests: Vec<ShellTest>,
+    /// When each terminal last got an output of a Docker command with these words. Those before any request are left out.
+    outputs: BTreeMap<TerminalId, BTreeMap<(Vec<String>, String), Time>>,
+}
+
+/// A command that has given services a new spec.
+#[derive(Clone, Debug)]
+pub(in crate::scenario::run) struct Request {
+    at: Time,
+    pub(super) terminal: TerminalId,
+    /// Such as `service update`.
+    pub(in crate::scenario::run) name: &'static str,
+    words: Vec<String>,
+    has_failed: bool,
+}
+
+#[derive(Clone, Debug)]
+struct Wait {
+    started: Time,
+    words: Vec<String>,
+    end: WaitEnd,
+}
+
+/// A successful `grep` or `test` for a word of a failed update's status.
+#[derive(Clone, Debug)]
+pub(super) struct ShellTest {
+    pub(super) at: Time,
+    pub(super) terminal: TerminalId,
+    pub(super) pattern: Regex,
+}
+
+impl ReleaseCommands {
+    /// `now` is when the command ended.
+    pub(in crate::scenario::run) fn add_docker(&mut self, name: &'static str, command: &CompletedCommand, now: Time) {
+        if command.changed && matches!(name, "service update" | "service rollback" | "stack deploy" | "lab-api") {
+            self.requests.push(Request {
+                at: command.started(),
+                terminal: command.terminal,
+                name,
+                words: command.words.clone(),
+                has_failed: command.status != 0,
+            });
+        }
+        // A workload creates and removes thousands of services.
+        if matches!(name, "service create" | "service rm") {
+            return;
+        }
+        if command.changed || command.status == 0 {
+            self.disruptions.extend(Disruption::of_command(command).map(|it| (command.started(), it)));
+        }
+        if !self.requests.is_empty() {
+            self.outputs
+                .entry(command.terminal)
+                .or_default()
+                .insert((command.words.clone(), command.text.clone()), now);
+        }
+    }
+
+    /// `now` is when the command ended.
+    pub(in crate::scenario::run) fn add_other(&mut self, command: &CompletedCommand, now: Time) {
+        match command.program() {
+            "wait" if command.words.get(1).is_some_and(|word| word == "until") => {
+                let end = WaitEnd { at: now, has_held: command.status == 0 };
+                self.waits.push(Wait { started: command.started(), words: command.words.clone(), end });
+            }
+            "grep" | "test" | "[" if command.status == 0 => {
+                let pattern = status_pattern(&command.words);
+                self.tests.extend(pattern.map(|pattern| ShellTest { at: now, terminal: command.terminal, pattern }));
+            }
+            _ => {}
+        }
+    }
+
+    /// The command that made a release: the last that names its service or its stack, or else the last of all.
+    pub(super) fn request_of(&self, release: &MissedRelease) -> Option<&Request> {
+        let mut earlier = self.requests.iter().filter(|request| request.at <= release.at);
+        let named = earlier.clone().filter(|request| names(&request.words, &release.service));
+        named.max_by_key(|request| request.at).or_else(|| earlier.next_back())
+    }
+
+    /// Whether the client that made a release has itself failed.
+    pub(super) fn has_client_failed(&self, release: &MissedRelease) -> bool {
+        self.request_of(release).is_some_and(|request| request.has_failed && names(&request.words, &release.service))
+    }
+
+    /// The conditions of the successful waits since a time, and when they held.
+    pub(super) fn awaited_since(&self, since: Time) -> impl Iterator<Item = (Time, Condition)> {
+        self.waits.iter().filter(move |wait| wait.end.has_held && wait.end.at >= since).filter_map(|wait| {
+            let Ok(LabCommand::Verb(Verb::WaitUntil { condition, .. })) = parse_command(&wait.words.join(" ")) else {
+                return None;
+            };
+            Some((wait.end.at, Condition::parse(&condition).ok()?))
+        })
+    }
+
+    /// How the waits ended, by their words and in the order of their starts.
+    pub(super) fn wait_ends(&self) -> BTreeMap<Vec<String>, VecDeque<WaitEnd>> {
+        let mut waits: Vec<&Wait> = self.waits.iter().collect();
+        waits.sort_by_key(|wait| wait.started);
+        let mut ends: BTreeMap<_, VecDeque<_>> = BTreeMap::new();
+        for wait in waits {
+            ends.entry(wait.words.clone()).or_default().push_back(wait.end);
+        }
+        ends
+    }
+
+    /// What Docker has printed about a service at a terminal since a time.
+    pub(super) fn outputs_about(&self, service: &Service, terminal: TerminalId, since: Time) -> Vec<String> {
+        let mut outputs = Vec::new();
+        for ((words, text), _) in self.outputs.get(&terminal).into_iter().flatten().filter(|(_, at)| **at >= since) {
+            if names(words, service) {
+                outputs.push(text.clone());
+            } else {
+                outputs.extend(text.lines().filter(|line| mentions(line, service)).map(str::to_owned));
+            }
+        }
+        outputs
+    }
+}
+
+/// Whether a command's words name a service or its stack.
+fn names(words: &[String], service: &Service) -> bool {
+    /// The length of the IDs in Docker's lists.
+    const SHORT_ID: usize = 12;
+    let stack = service.spec.api.labels.get(NAMESPACE);
+    let id = service.id.text();
+    words.iter().any(|word| {
+        let value = word.rsplit_once('=').map_or(word.as_str(), |(_, value)| value);
+        value == &**service.name() || Some(word) == stack || (word.len() >= SHORT_ID && id.starts_with(word))
+    })
+}
+
+/// Whether a line of a list is about a service, or about one of its tasks or containers.
+fn mentions(line: &str, service: &Service) -> bool {
+    line.split(|c: char| !c.is_alphanumeric() && !"_-".contains(c)).any(|word| word == &**service.name())
+}
+
+/// The argument of a shell's test that asks for a status which only a failed release has.
+fn status_pattern(words: &[String]) -> Option<Regex> {
+    if words.iter().any(|word| ["!", "!="].contains(&word.as_str())) || has_flag(words, 'v') {
+        return None;
+    }
+    // The last operand of `test` is the pattern. One with alternatives may match a success too.
+    let mut patterns = words.iter().rev().filter(|word| !word.contains('|'));
+    let pattern = patterns.find(|word| ["paused", "rollback"].iter().any(|key| word.to_lowercase().contains(key)))?;
+    RegexBuilder::new(pattern).case_insensitive(has_flag(words, 'i')).build().ok()
+}
+
+fn has_flag(words: &[String], letter: char) -> bool {
+    words.iter().any(|word| word.starts_with('-') && !word.starts_with("--") && word.contains(letter))
+}
