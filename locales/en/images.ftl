@@ -19,6 +19,7 @@ images_log_plugin = plugin { $name } is assumed to be a log driver; its settings
 # Explanations of failed pulls.
 
 images_why_registry_unreachable = { $node } could not connect to the registry at { $registry }, and this task does not retry its pull. Once the registry is reachable, run `docker service update --force { $service }`.
+images_why_connection_failed = { $node } could not connect to the registry at { $registry }. The error was final, so the task was rejected.
 images_why_not_pushed = { $image } was built or tagged locally and is not in its registry, so { $node } cannot pull it. Upload it with `docker push`.
 images_why_no_credentials = { $node } pulled without credentials, because `docker login` applies only to the client. Forward them with `docker service update --with-registry-auth { $service }`.
 images_data_shared = two servers of { $image } use { $folder } at once; the damage that this does to their data is not modelled

@@ -1,6 +1,6 @@
 look_registry_down = registry  down
 look_registry_up = registry  up
-look_registry_slow = pulls delayed by { $delay }
+look_registry_slow = pulls delayed by { $delay } per request
 look_registry_unreachable = unreachable from { $hosts }
 look_no_leader = no leader
 look_leader = leader { $host }

@@ -20,7 +20,7 @@ tools_use_inspect = `docker inspect -f '{"{{"}.State.OOMKilled{"}}"}' CONTAINER`
 tools_use_journal = `journalctl -u docker` shows the tasks that a full disk has rejected
 tools_use_date = `{ $feature }` is not modelled; `date` shows the host's clock
 tools_use_link = use `link HOST latency=200ms loss=5%` and `link HOST ok`
-tools_ufw_scope = ufw filters only ssh, the Docker API and Swarm's own ports, including connections that are already open; ports that Docker publishes bypass it, as on a real host
+tools_ufw_scope = ufw filters only ssh, the Docker API and Swarm's own ports, including connections that are already open; ports that Docker publishes bypass it, as on a real host. A real host keeps its open connections, so there a node goes Down only when it reconnects
 tools_ufw_other_port = the ufw rule for { $port } does not affect published ports or containers on the host network; to close such a port, use `block HOST PORT`
 tools_ufw_gossip = port 7946 follows its UDP rule; a different rule for TCP is not modelled
 tools_ufw_lockout = ufw on { $host } blocks port 22, so a real host would now lock you out of new ssh sessions; the lab's `ssh` still works, like a console. Run `ufw allow ssh` before `ufw enable`

@@ -162,6 +162,7 @@ why_unscheduled_outdated = The scheduler no longer retries this task, because { 
 why_start_first_deadlock = With { $kind } order start-first, the old { $task } keeps running until this task starts, but this task cannot be scheduled until the old one stops. To break the deadlock, run `docker service update { $flags } { $service }`.
 why_pulling = { $node } has been pulling image { $image } since { $since }.
 why_pull_registry_unreachable = { $node } cannot reach the registry. The pull is not retried, so the task keeps reporting this error.
+why_pull_timed_out = The registry responds too slowly for { $node }. The pull is not retried, so the task keeps reporting this error.
 why_pull_image_unreachable = { $node } cannot reach a registry that has { $image }. The pull is not retried, so the task keeps reporting this error.
 why_by_command_at = {" "}(`{ $command }` at { $time })
 why_pull_not_retried = { $node } can reach the registry again{ $since }, but this task does not retry its failed pull. Replace the task with `docker service update --force { $service }`.

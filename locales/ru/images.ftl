@@ -15,6 +15,7 @@ images_volume_plugin = плагин { $name } считается драйвер�
 images_log_plugin = плагин { $name } считается драйвером журналов; его настройки игнорируются, а журналы остаются на узле
 
 images_why_registry_unreachable = Узел { $node } не смог подключиться к реестру { $registry }, а эта задача не повторяет загрузку образа. Когда реестр станет доступен, выполните `docker service update --force { $service }`.
+images_why_connection_failed = { $node } не смог подключиться к реестру { $registry }. Ошибка окончательная, поэтому задача отклонена.
 images_why_not_pushed = Образ { $image } собран или получил тег локально, и в реестре его нет, поэтому узел { $node } не может его скачать. Отправьте образ командой `docker push`.
 images_why_no_credentials = Узел { $node } запросил образ без учётных данных: `docker login` действует только на клиент. Передайте их командой `docker service update --with-registry-auth { $service }`.
 images_data_shared = два сервера { $image } одновременно используют { $folder }; вызванное этим повреждение данных не моделируется

@@ -1,6 +1,6 @@
 look_registry_down = реестр    не работает
 look_registry_up = реестр    работает
-look_registry_slow = задержка загрузки { $delay }
+look_registry_slow = задержка ответов { $delay }
 look_registry_unreachable = недоступен с { $hosts }
 look_no_leader = лидера нет
 look_leader = лидер { $host }

@@ -166,6 +166,7 @@ why_unscheduled_outdated = Планировщик больше не пытает
 why_start_first_deadlock = При порядке start-first старая задача { $task } работает до запуска новой, а новую нельзя разместить, пока не остановится старая. Чтобы снять взаимную блокировку, выполните `docker service update { $flags } { $service }`.
 why_pulling = { $node } загружает образ { $image } с момента { $since }.
 why_pull_registry_unreachable = Реестр недоступен с { $node }. Загрузка не повторяется, поэтому задача продолжает сообщать об этой ошибке.
+why_pull_timed_out = Реестр слишком медленно отвечает { $node }. Загрузка не повторяется, поэтому задача продолжает сообщать об этой ошибке.
 why_pull_image_unreachable = С { $node } недоступен ни один реестр с образом { $image }. Загрузка не повторяется, поэтому задача продолжает сообщать об этой ошибке.
 why_by_command_at = {" "}(`{ $command }` в { $time })
 why_pull_not_retried = Реестр снова доступен с { $node }{ $since }, но эта задача не повторяет неудавшуюся загрузку. Замените её: `docker service update --force { $service }`.

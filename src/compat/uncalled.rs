@@ -1,9 +1,10 @@
 //! Deprecated public methods that the library itself does not call.
 
 use crate::engine::Time;
+use crate::swarm::daemon::registry::{PullError, PullFailure};
 use crate::swarm::daemon::{Engine, EngineContext, EngineOutbox};
 use crate::swarm::object::pki::certificate::{Certificate, TlsError};
-use crate::swarm::object::pki::root::RootCa;
+use crate::swarm::object::pki::root::{RootCa, RootError};
 use crate::swarm::object::{Id, Node};
 use crate::swarm::store::State;
 use crate::swarm::world::{Env, Host};
@@ -13,13 +14,22 @@ impl Certificate {
     /// The error for a root certificate that is not valid at wall-clock time `wall`.
     #[deprecated(note = "the simulator does not use it")]
     pub fn root_error(root: &RootCa, wall: Time) -> Option<TlsError> {
-        if wall < root.not_before {
-            Some(TlsError::OutOfTime { wall, bound: root.not_before, after: false })
-        } else if wall > root.not_after() {
-            Some(TlsError::OutOfTime { wall, bound: root.not_after(), after: true })
-        } else {
-            None
-        }
+        let RootError { wall, bound } = root.validate(wall).err()?;
+        Some(TlsError::OutOfTime { wall, bound, after: wall > bound })
+    }
+}
+
+impl PullError {
+    /// Whether this is a network error.
+    #[deprecated(note = "the simulator does not use it")]
+    pub fn is_temporary(self) -> bool {
+        matches!(self, PullError::Unreachable | PullError::Broken)
+    }
+
+    /// Docker Engine's error message for a canonical reference.
+    #[deprecated(note = "the simulator does not use it")]
+    pub fn text(self, reference: &str, resolver: &str) -> String {
+        PullFailure::outside(self, reference, resolver).text(reference)
     }
 }
 

@@ -238,7 +238,7 @@ impl Restored {
     }
 }
 
-/// Sets up a lesson for the replay of a recording. Bad links in its setup behave as they did when the attempt began.
+/// Sets up a lesson for the replay of a recording. Bad links, registries, clocks and disks in its setup behave as they did when the attempt began.
 fn open_setup(recording: &Recording, start_index: usize, lesson: &Arc<Lesson>) -> Result<(Timeline, Guide), String> {
     let inputs = &recording.inputs[..start_index];
     // The student's terminal is the last one opened before the lesson begins.
@@ -249,8 +249,11 @@ fn open_setup(recording: &Recording, start_index: usize, lesson: &Arc<Lesson>) -
     let seed = Some(recording.start.seed.0);
     let opened = Guide::open(lesson, seed, width.flatten());
     let model = inputs.iter().find_map(|entry| selected_model(&entry.input)).unwrap_or_else(|| recording.model.clone());
-    let has_ideal_links = opened.as_ref().is_ok_and(|(lab, _)| !lab.present().world().env.net.depends_on_model());
-    if has_ideal_links || Rules::of_model(&model).links_follow_tcp {
+    let rules = Rules::of_model(&model);
+    let world = opened.as_ref().ok().map(|(lab, _)| lab.present().world());
+    let needs_earlier_links = !rules.links_follow_tcp && world.is_none_or(|world| world.env.net.depends_on_model());
+    let needs_earlier_pulls = !rules.pulls_follow_docker && world.is_none_or(|world| world.differs_from_model_1_11());
+    if !needs_earlier_links && !needs_earlier_pulls {
         return opened;
     }
     Guide::open_in_model(lesson, seed, width.flatten(), Some(&model))

@@ -216,6 +216,8 @@ pub(crate) enum Marker {
     EarlierLinks,
     /// Likewise, from this line on, disks, links, firewalls and scores behave as they did before model 1.11.
     EarlierFaults,
+    /// Likewise, from this line on, registries, root certificates and slowed disks behave as they did before model 1.12.
+    EarlierPulls,
     /// The first new line after those, from which everything behaves as it does today.
     CurrentLinks,
 }
@@ -231,6 +233,7 @@ impl Marker {
             Self::SettingsRequired => "settings required",
             Self::EarlierLinks => "links of model 1.9",
             Self::EarlierFaults => "faults of model 1.10",
+            Self::EarlierPulls => "faults of model 1.11",
             Self::CurrentLinks => "links of model 1.10",
         }
     }

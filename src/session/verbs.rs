@@ -325,6 +325,9 @@ impl Session {
             Verb::Disk { host, state } => {
                 let host = self.host(host)?;
                 match state {
+                    DiskState::Slow(latency) if self.world.keeps_disk_full(host) => {
+                        return self.inject(id, PrivateFault::FullDiskLatency(host, *latency), text);
+                    }
                     DiskState::Slow(latency) => Fault::Disk { host, latency: *latency },
                     DiskState::Ok => Fault::Disk { host, latency: self.world.env.settings.disk_latency },
                     DiskState::Full => Fault::DiskFull(host),

@@ -152,6 +152,13 @@ pub(crate) struct Rules {
     pub equal_scores_spread: bool,
     /// An image `REGISTRY/.../library/NAME` is the official image `NAME`.
     pub mirrors_are_recognised: bool,
+    /// Each request to a registry takes its own time, only a temporary error leaves a task Preparing, and an image that is
+    /// held by digest does not answer to its tag.
+    pub pulls_follow_docker: bool,
+    /// A node checks the dates of the root certificate when it joins and when it starts.
+    pub root_dates_are_checked: bool,
+    /// `disk HOST slow=` leaves a full disk full.
+    pub slow_disks_stay_full: bool,
 }
 
 impl Default for Rules {
@@ -232,7 +239,12 @@ impl Rules {
         firewall_is_configuration: true,
         equal_scores_spread: true,
         mirrors_are_recognised: true,
+        pulls_follow_docker: true,
+        root_dates_are_checked: true,
+        slow_disks_stay_full: true,
     };
+
+    const MODEL_1_11: Self = Self::CURRENT.before_model_1_12();
 
     pub(crate) const MODEL_1_10: Self = Self {
         raft_log_is_preallocated: false,
@@ -245,7 +257,7 @@ impl Rules {
         firewall_is_configuration: false,
         equal_scores_spread: false,
         mirrors_are_recognised: false,
-        ..Self::CURRENT
+        ..Self::MODEL_1_11
     };
 
     const MODEL_1_9: Self = Self {
@@ -332,6 +344,11 @@ impl Rules {
         ..Self::MODEL_1_5
     };
 
+    /// These rules without the corrections of model 1.12.
+    pub(crate) const fn before_model_1_12(self) -> Self {
+        Self { pulls_follow_docker: false, root_dates_are_checked: false, slow_disks_stay_full: false, ..self }
+    }
+
     /// The rules of a model version. An unknown version gets the current rules.
     pub(crate) fn of_model(version: &str) -> Self {
         match version {
@@ -342,6 +359,7 @@ impl Rules {
             "1.8" => Self::MODEL_1_8,
             "1.9" => Self::MODEL_1_9,
             "1.10" => Self::MODEL_1_10,
+            "1.11" => Self::MODEL_1_11,
             _ => Self::CURRENT,
         }
     }

@@ -30,6 +30,7 @@ mod manager;
 pub(crate) mod quorum;
 mod raft_calls;
 pub mod record;
+mod registries;
 mod requests;
 mod routing;
 mod scheduling;

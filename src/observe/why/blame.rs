@@ -313,6 +313,9 @@ impl History<'_> {
                 if *state == TaskState::Preparing || (*state == TaskState::Rejected && from.is_some()) =>
             {
                 let mentions = |words: &[&str]| words.iter().any(|word| err.contains(word));
+                if mentions(&["timeout awaiting response headers"]) {
+                    return Some(FailureCause::SlowPull);
+                }
                 if mentions(&["network is unreachable", "failed to copy"]) {
                     return Some(FailureCause::Unreachable);
                 }

@@ -18,8 +18,8 @@ use crate::swarm::world::{Fault, FaultRole, PrivateFault, SWARM_PORT};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The largest clock offset that cannot invalidate a certificate.
-const MAX_CLOCK_OFFSET: Duration = Duration::from_hours(1);
+/// The largest clock offset that cannot invalidate a certificate. A root certificate is backdated by this much.
+const MAX_CLOCK_OFFSET: Duration = Duration::from_minutes(5);
 
 /// The largest clock drift, in parts per billion, that does not disturb timers.
 const MAX_CLOCK_DRIFT: i64 = 100_000_000;
@@ -488,8 +488,9 @@ impl History<'_> {
 }
 
 /// Whether a private fault breaks (`true`) or repairs (`false`) a component, or `None` if it does not affect it.
-fn private_effect(fault: &PrivateFault, _component: FaultTarget) -> Option<bool> {
+fn private_effect(fault: &PrivateFault, component: FaultTarget) -> Option<bool> {
     match fault {
+        PrivateFault::FullDiskLatency(host, _) => (component == FaultTarget::DiskLatency(*host)).then_some(true),
         // The released fault in its public record has the same effect.
         PrivateFault::Interface(..) | PrivateFault::DiskExhausted(_) | PrivateFault::Firewall { .. } => None,
         PrivateFault::Policy(_) | PrivateFault::Rebalancer(_) | PrivateFault::Queue(_) | PrivateFault::Outage => None,

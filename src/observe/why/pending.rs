@@ -16,7 +16,7 @@ use crate::observe::words::docker_name_of;
 use crate::observe::{Task, WorldView};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::{canonical, familiar, without_digest};
-use crate::swarm::daemon::registry::domain;
+use crate::swarm::daemon::registry::{ConnectError, PullFailure, domain};
 use crate::swarm::object::{self as swarm, Availability, NodeState, RestartCondition, TaskKey, TaskState};
 use crate::swarm::orchestrator::DelayedStartStatus;
 use crate::swarm::world::World;
@@ -189,10 +189,8 @@ fn pulling_note(history: &History<'_>, task: &Task) -> Option<Text> {
     let stored = manager.state.tasks.values().find(|other| other.id.has_text(&task.id))?;
     let image = &stored.spec.image;
     let is_pulling = &*task.state == "preparing" && task.error.is_empty();
-    if !is_pulling
-        || host.engine.images.contains_key(&canonical(image))
-        || describe_address_problem(world, &task.id).is_some()
-    {
+    let is_pulled = host.engine.images.contains_key(&canonical(image)) && !host.engine.task_awaits_registry(stored.key);
+    if !is_pulling || is_pulled || describe_address_problem(world, &task.id).is_some() {
         return None;
     }
     let newest = history.newest(|event| matches!(event, TraceEvent::Task { id, .. } if *id == stored.id))?;
@@ -204,11 +202,14 @@ fn pulling_note(history: &History<'_>, task: &Task) -> Option<Text> {
     ))
 }
 
-/// Explains a rejected pull of an image that was never pushed, or whose login was not forwarded.
+/// Explains a rejected pull: no connection, an image that was never pushed, or a login that was not forwarded.
 fn undistributed_image_note(world: &World, task: &Task) -> Option<Text> {
     let denied = task.error.starts_with("pull access denied");
     if &*task.state != "rejected" || !(denied || task.error.starts_with("failed to resolve reference")) {
         return None;
+    }
+    if task.error.contains("failed to do request") {
+        return Some(t!(images_why_connection_failed, node = task.node, registry = domain(&task.image)));
     }
     let (registry, image) = (&world.env.registry, familiar(without_digest(&task.image)));
     let exists = registry.expected(&task.image).is_some();
@@ -230,13 +231,17 @@ fn pull_abandoned_note(history: &History<'_>, task: &Task) -> Option<Text> {
     if &*task.state != "preparing" || task.error.is_empty() || !world.host(host).engine.repeats_pull_error(key) {
         return None;
     }
+    let failure = world.try_pull(host, &stored.spec.image, true).err();
+    let error = failure.as_ref().and_then(PullFailure::connect_error);
     if world.env.registry.is_hosted(&stored.spec.image, &world.env.catalogue) {
-        return Some(t!(
-            images_why_registry_unreachable,
-            node,
-            registry = domain(&stored.spec.image),
-            service = task.service
-        ));
+        let (registry, service) = (domain(&stored.spec.image), &task.service);
+        return Some(match error {
+            Some(_) => t!(images_why_registry_unreachable, node, registry, service),
+            None => t!(why_pull_not_retried, node, since = Text::default(), service),
+        });
+    }
+    if error == Some(&ConnectError::ResponseTimeout) {
+        return Some(t!(why_pull_timed_out, node));
     }
     if !world.env.registry.reaches(host) {
         return Some(t!(why_pull_registry_unreachable, node));

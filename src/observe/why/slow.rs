@@ -8,6 +8,7 @@ use super::explanation::Line;
 use super::{History, is_container_of};
 use crate::engine::Duration;
 use crate::swarm::daemon::image::ImageBehaviour;
+use crate::swarm::daemon::registry::CallPurpose;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::{Id, TaskState};
 use crate::swarm::world::Fault;
@@ -91,8 +92,9 @@ impl History<'_> {
             Fault::Registry { change, hosts } => hosts.is_empty() && *change != RegistryChange::Down,
             _ => false,
         });
+        let requests = CallPurpose::Resolve.requests() + CallPurpose::Fetch.requests();
         let delay = match registry.and_then(|index| self.fault(index)) {
-            Some(Fault::Registry { change: RegistryChange::Slow(by), .. }) => *by,
+            Some(Fault::Registry { change: RegistryChange::Slow(by), .. }) => *by * requests as i64,
             _ => Duration::ZERO,
         };
         let image_fault = self.newest_fault(start, |fault| match fault {

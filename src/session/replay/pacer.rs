@@ -9,6 +9,7 @@ use crate::engine::{Duration, Time};
 use crate::session::directive::{Directive, Handover, Marker};
 use crate::session::{Entry, Input, Recording, Session, Stop};
 use crate::swarm::rules::Rules;
+use crate::swarm::world::World;
 use std::sync::Arc;
 
 /// Maximum time that an input waits for the previous command to finish.
@@ -102,15 +103,18 @@ impl Pacer {
 
 /// Replays a whole recording by its times.
 ///
-/// A command that succeeded with a bad link or disk of an earlier model may fail with today's, and its work would be
-/// lost. Such a recording therefore keeps the earlier ones until the user types again.
+/// A command that succeeded with a bad link, disk, registry or clock of an earlier model may fail with today's, and
+/// its work would be lost. Such a recording therefore keeps the earlier ones until the user types again.
 pub(super) fn replay(recording: &Recording) -> Result<Session, ReplayError> {
     let replayed = replay_inputs(recording);
     let rules = Rules::of_model(&recording.model);
     let world = replayed.as_ref().ok().map(Session::world);
-    if rules == Rules::CURRENT || world.is_some_and(|world| !world.differs_from_model_1_10()) {
+    let needs_earlier_faults = !rules.raft_log_is_preallocated && world.is_none_or(World::differs_from_model_1_10);
+    let needs_earlier_pulls = !rules.pulls_follow_docker && world.is_none_or(World::differs_from_model_1_11);
+    if !needs_earlier_faults && !needs_earlier_pulls {
         return replayed;
     }
+    let marker = if needs_earlier_faults { Marker::EarlierFaults } else { Marker::EarlierPulls };
     let needs_earlier_links = !rules.links_follow_tcp && world.is_none_or(|world| world.env.net.depends_on_model());
     let mut marked = recording.clone();
     let mut is_first = true;
@@ -122,9 +126,9 @@ pub(super) fn replay(recording: &Recording) -> Result<Session, ReplayError> {
             if is_first && needs_earlier_links {
                 *text = Marker::EarlierLinks.append_to(text);
             }
-            // In a lab that model 1.10 has continued, its own marker must not select today's rules.
+            // In a lab that a later model has continued, its own marker must not select today's rules.
             if is_first || Marker::CurrentLinks.is_in(text) {
-                *text = Marker::EarlierFaults.append_to(text);
+                *text = marker.append_to(text);
             }
             is_first = false;
         }
@@ -133,8 +137,8 @@ pub(super) fn replay(recording: &Recording) -> Result<Session, ReplayError> {
 }
 
 impl Session {
-    /// Starts or ends [`Marker::EarlierFaults`], unless an attempt has fixed the rules. The line's other markers must
-    /// have been applied.
+    /// Starts or ends [`Marker::EarlierFaults`] and [`Marker::EarlierPulls`], unless an attempt has fixed the rules. The
+    /// line's other markers must have been applied.
     pub(in crate::session) fn select_faults(&mut self, text: &str) {
         let rules = self.world.env.rules;
         if Marker::EarlierFaults.is_in(text) {
@@ -148,6 +152,12 @@ impl Session {
             if Marker::CurrentLinks.is_in(text) {
                 self.world.set_rules(Rules::CURRENT);
             }
+        }
+        let rules = self.world.env.rules;
+        if Marker::EarlierPulls.is_in(text) && (self.replays_earlier_links || rules == Rules::CURRENT) {
+            self.replays_earlier_faults = true;
+            self.replays_earlier_links = true;
+            self.world.set_rules(rules.before_model_1_12());
         }
     }
 }

@@ -187,13 +187,14 @@ fn slow_registry_delays_every_pull() {
         lab.session.world().now() - before
     };
     let usual = time_to_run(&mut lab, "a --constraint node.role==worker redis:1");
-    lab.out("registry slow=40s");
-    assert!(lab.out("look").contains("registry  up, pulls delayed by 40s\n"));
+    lab.out("registry slow=10s");
+    assert!(lab.out("look").contains("registry  up, pulls delayed by 10s per request\n"));
     let slow = time_to_run(&mut lab, "b --constraint node.role==worker redis:2") - usual;
-    assert!((Duration::from_secs(38)..Duration::from_secs(42)).contains(&slow), "{slow}");
+    // The digest takes three requests, and the pull four.
+    assert!((Duration::from_secs(68)..Duration::from_secs(72)).contains(&slow), "{slow}");
     // An image that is already present is not pulled.
     let again = time_to_run(&mut lab, "c --constraint node.role==worker redis:2");
-    assert!(again < Duration::from_secs(10), "{again}");
+    assert!(again < Duration::from_secs(40), "{again}");
     lab.out("registry up");
     assert!(lab.out("look").contains("registry  up\n"));
     let recovered = time_to_run(&mut lab, "d --constraint node.role==worker redis:3");

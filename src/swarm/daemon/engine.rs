@@ -45,7 +45,7 @@ use super::bridge::Bridges;
 use super::image::{Catalogue, Contents, ImageBehaviour, ImageNames, canonical};
 use super::program::Program;
 use super::provision::{ATTACHMENT_TIMEOUT, NO_ATTACHMENT, Provision};
-use super::registry::Registry;
+use super::registry::{Registry, RegistryCall};
 use crate::engine::{Duration, EventId, Seed, Time};
 use crate::net::HostId;
 use crate::swarm::agent::{Action, Outcome, gossip_pause};
@@ -63,7 +63,7 @@ pub use events::{EngineEvent, EventNetwork, EventSubject, container_subject, exe
 pub use exec::RunningExec;
 use follow::LogFollowers;
 use process::exit_outcome;
-use pull::Pull;
+use pull::{ClientPull, Pull};
 pub use standalone::AttachedClient;
 pub(crate) use startup::Refusal;
 use std::collections::{BTreeMap, BTreeSet};
@@ -161,10 +161,12 @@ pub struct Engine {
     preparing: BTreeMap<TaskKey, (u32, Arc<Task>)>,
     /// Pulls in progress, by canonical reference.
     pulls: BTreeMap<String, Pull>,
+    /// The requests of each task that is pulling. They go on when its preparation is repeated.
+    registry_calls: BTreeMap<TaskKey, RegistryCall>,
     /// The cached pull error of each task. A task pulls only once.
     pull_errors: BTreeMap<TaskKey, Arc<str>>,
     /// `docker pull` requests in progress, by number.
-    client_pulls: BTreeMap<u32, (ClientId, u64, String, String)>,
+    client_pulls: BTreeMap<u32, ClientPull>,
     starting: BTreeMap<ContainerId, PendingOperation>,
     waiting: BTreeMap<ContainerId, PendingOperation>,
     stopping: BTreeMap<ContainerId, PendingOperation>,

@@ -8,6 +8,7 @@ pub(super) mod usage;
 use super::engine::{EngineEvent, EventSubject};
 use super::image::local::{Image, full_name};
 use super::image::{ImageBehaviour, canonical, familiar, repository, without_digest};
+use super::registry::{CallPurpose, PullFailure, RegistryCall};
 use super::{Container, Daemon, Output, build};
 use crate::engine::Duration;
 use crate::swarm::api::{Answer, ApiError, ImageConfig, ImageInspect, ImageSummary, Response, time::rfc3339};
@@ -69,8 +70,7 @@ impl Daemon<'_> {
         if engine.custom_image(name).is_some() {
             return Some(full_name(name));
         }
-        let tagged = engine.images.get(&reference).is_some_and(|names| names.tagged);
-        if !name.is_empty() && engine.has_image(name) && (tagged || name.contains('@')) {
+        if !name.is_empty() && engine.has_image(name) {
             return Some(reference);
         }
         let prefix = name.strip_prefix("sha256:").unwrap_or(name);
@@ -82,23 +82,32 @@ impl Daemon<'_> {
         self.resolve_image_name(name).ok_or_else(|| ApiError::new(404, format!("No such image: {}", with_tag(name))))
     }
 
-    /// An image from this host or else from its registry, and how long it takes to fetch. It is not stored.
-    pub fn base_image(&self, name: &str) -> Result<(Image, Duration), String> {
-        if self.engine.has_image(name) {
-            return Ok((self.engine.image(name, self.cx.catalogue), Duration::ZERO));
+    /// An image from this host or else from its registry. It is not stored. Adds the time of the pull to `elapsed`.
+    pub fn base_image(&self, name: &str, elapsed: &mut Duration) -> Result<Image, String> {
+        if self.engine.can_use_image(name) {
+            return Ok(self.engine.image(name, self.cx.catalogue));
         }
-        let found = self.cx.registry.locate(name, self.cx.registry.client(self.id, self.name, name), self.cx.catalogue);
-        let image = found
-            .map_err(|(_, text)| text)?
-            .unwrap_or_else(|| Image::from_catalogue(name, self.cx.catalogue, self.engine.rules));
-        let duration = image.behaviour.pull + self.cx.registry.delay();
-        Ok((image, duration))
+        self.fetch_image(name, elapsed).map_err(|failure| failure.text(name))
+    }
+
+    fn fetch_image(&self, name: &str, elapsed: &mut Duration) -> Result<Image, PullFailure> {
+        let (registry, catalogue, rules) = (&*self.cx.registry, self.cx.catalogue, self.engine.rules);
+        let response = registry.response_time(name, self.id, self.name, catalogue);
+        RegistryCall::spend(CallPurpose::Resolve, &response, &rules, elapsed).map_err(PullFailure::Resolve)?;
+        let pushed = registry.locate(name, registry.client(self.id, self.name, name), catalogue)?;
+        let is_stored = pushed.is_none() && self.engine.has_content(name);
+        let image = pushed.unwrap_or_else(|| Image::from_catalogue(name, catalogue, rules));
+        if !is_stored {
+            RegistryCall::spend(CallPurpose::Fetch, &response, &rules, elapsed).map_err(PullFailure::Download)?;
+            *elapsed += image.behaviour.pull;
+        }
+        Ok(image)
     }
 
     /// Tags an image. The name is recorded as local-only unless a registry is known to have it too.
     pub fn name_image(&mut self, name: &str, image: Image) {
         let reference = canonical(name);
-        let pulled = self.engine.has_image(name) && self.engine.custom_image(name).is_none();
+        let pulled = self.engine.has_content(name) && self.engine.custom_image(name).is_none();
         if !pulled && !self.cx.catalogue.described(name).is_some_and(|entry| entry.official) {
             self.cx.registry.distribution_mut().local_names.insert(reference.clone());
         }

@@ -19,13 +19,13 @@ pub(crate) struct InstalledPlugin {
 }
 
 impl Daemon<'_> {
-    /// Installs a plugin, initially disabled. Returns the download time.
-    pub fn plugin_install(&mut self, reference: &str, name: &str) -> Result<Duration, ApiError> {
+    /// Installs a plugin, initially disabled. Adds the download time to `elapsed`.
+    pub fn plugin_install(&mut self, reference: &str, name: &str, elapsed: &mut Duration) -> Result<(), ApiError> {
         let name = with_tag(name);
         if self.engine.plugins.iter().any(|installed| *installed.plugin.name == name) {
             return Err(ApiError::new(409, format!("plugin {name} already exists")));
         }
-        let (_, duration) = self.base_image(reference).map_err(|reason| ApiError::new(404, reason))?;
+        self.base_image(reference, elapsed).map_err(|reason| ApiError::new(404, reason))?;
         let is_log_driver =
             reference.split(['/', '-', '_', ':']).any(|word| matches!(word, "log" | "logging" | "loki"));
         self.outputs.push(Output::Assume(if is_log_driver {
@@ -36,7 +36,7 @@ impl Daemon<'_> {
         let kind = if is_log_driver { PluginKind::Log } else { PluginKind::Volume };
         self.engine.check_space(DiskWrite::Download, self.cx.disk_full)?;
         self.engine.plugins.push(InstalledPlugin { plugin: Plugin { kind, name: name.into() }, enabled: false });
-        Ok(duration)
+        Ok(())
     }
 
     /// Enables or disables a plugin, or removes it if `state` is `None`.

@@ -3,13 +3,17 @@
 //! The `registry` fault applies to all registries outside the cluster at once. A registry container in the cluster is
 //! reached over the simulated network instead.
 //!
-//! Source: control-plane.md §2.1 (table of images that cannot be pulled); recordings docker-29/01 and 04.
+//! Source: control-plane.md §2.7; recordings docker-29/01 and 04.
 
+mod call;
 mod distribution;
+mod failure;
 mod storage;
 
 pub use crate::compat::world::daemon::resolve;
-pub(crate) use distribution::{HUB, NO_CREDENTIALS, PullFailure, Requester, domain};
+pub(crate) use call::{CallPurpose, CallStep, DigestLookup, RegistryCall, ResponseTime};
+pub(crate) use distribution::{HUB, NO_CREDENTIALS, Requester, domain};
+pub(crate) use failure::{ConnectError, PullFailure};
 pub(crate) use storage::Storage;
 
 use super::image::local::Image;
@@ -33,6 +37,8 @@ pub struct Registry {
     /// The number of outages so far: global, and per host.
     outages: (u64, BTreeMap<HostId, u64>),
     pub(crate) distribution: Arc<distribution::Distribution>,
+    /// Each client's latest lookup of a digest, unless the registry has answered it.
+    pub(crate) lookups: BTreeMap<ClientId, DigestLookup>,
 }
 
 /// A change in the availability of the registries.
@@ -110,16 +116,20 @@ impl Registry {
 
     /// The address of the hosts' DNS resolver.
     pub fn resolver(&self) -> &'static str {
-        "10.90.0.1:53"
+        failure::RESOLVER
     }
 
-    /// The digest and the platforms of an image, if its registry shows them to `requester`.
+    /// The digest and the platforms of an image, if its registry shows them to `requester` and has answered `client`.
     pub(crate) fn manifest(
         &self,
         image: &str,
+        client: Option<ClientId>,
         requester: Requester,
         catalogue: &Catalogue,
     ) -> Option<(String, Vec<Platform>)> {
+        if client.is_some_and(|client| self.lookups.get(&client) == Some(&DigestLookup::Failed)) {
+            return None;
+        }
         let pushed = self.locate(image, requester, catalogue).ok()?;
         Some((pushed.map_or_else(|| digest(image), |pushed| pushed.id().to_owned()), platforms(image)))
     }
@@ -135,43 +145,6 @@ impl Registry {
             () if image.missing => Err(PullError::Missing),
             () if image.needs_login => Err(PullError::Denied),
             () => Ok(()),
-        }
-    }
-}
-
-impl PullError {
-    /// Whether Docker Engine treats this as a transient network error.
-    pub fn is_temporary(self) -> bool {
-        matches!(self, PullError::Unreachable | PullError::Broken)
-    }
-
-    /// Docker Engine's error message for a canonical reference.
-    pub fn text(self, reference: &str, resolver: &str) -> String {
-        let (domain, rest) = reference.split_once('/').unwrap_or(("docker.io", reference));
-        let host = if domain == "docker.io" { "registry-1.docker.io" } else { domain };
-        let name = repository(rest);
-        let tag = rest.strip_prefix(name).and_then(|tag| tag.strip_prefix(':')).unwrap_or("latest");
-        // An IP address needs no DNS lookup.
-        let is_ip = domain.split(':').next().unwrap_or(domain).parse::<std::net::Ipv4Addr>().is_ok();
-        let dial = if is_ip {
-            format!("dial tcp {host}: connect: network is unreachable")
-        } else {
-            let bare = host.split(':').next().unwrap_or(host);
-            format!("dial tcp: lookup {bare} on {resolver}: dial udp {resolver}: connect: network is unreachable")
-        };
-        match self {
-            PullError::Unreachable => format!(
-                "failed to resolve reference \"{reference}\": failed to do request: Head \"https://{host}/v2/{name}/manifests/{tag}\": {dial}"
-            ),
-            PullError::Broken => format!(
-                "failed to copy: httpReadSeeker: failed open: failed to do request: Get \"https://{host}/v2/{name}/blobs/sha256:{}\": {dial}",
-                digest(reference)
-            ),
-            PullError::Missing => format!("failed to resolve reference \"{reference}\": {reference}: not found"),
-            PullError::Denied => format!(
-                "pull access denied for {}, repository does not exist or may require 'docker login'",
-                repository(familiar(reference))
-            ),
         }
     }
 }
@@ -201,7 +174,7 @@ pub(crate) fn pin_image(
         Some(client) => registry.forwarded(client, host, name, image),
         None => Requester { host, hostname: name, logged_in: false },
     };
-    let Some((digest, platforms)) = registry.manifest(image, requester, catalogue) else {
+    let Some((digest, platforms)) = registry.manifest(image, client, requester, catalogue) else {
         let warning = format!(
             "image {image} could not be accessed on a registry to record\nits digest. Each node will access {image} independently,\npossibly leading to different nodes running different\nversions of the image.\n"
         );
@@ -252,33 +225,6 @@ pub(crate) fn layers_of(image: &Image) -> Vec<String> {
 mod tests {
     use super::*;
     use crate::swarm::daemon::image::Hosts;
-
-    const RESOLVER: &str = "10.255.255.53:53";
-
-    /// The expected messages were recorded from Docker 29.
-    #[test]
-    fn pull_errors_match_docker() {
-        assert_eq!(
-            PullError::Unreachable.text("docker.io/diamol/nope:1.0", RESOLVER),
-            "failed to resolve reference \"docker.io/diamol/nope:1.0\": failed to do request: Head \"https://registry-1.docker.io/v2/diamol/nope/manifests/1.0\": dial tcp: lookup registry-1.docker.io on 10.255.255.53:53: dial udp 10.255.255.53:53: connect: network is unreachable"
-        );
-        assert_eq!(
-            PullError::Missing.text("docker.io/diamol/ch12-timecheck:9.9", RESOLVER),
-            "failed to resolve reference \"docker.io/diamol/ch12-timecheck:9.9\": docker.io/diamol/ch12-timecheck:9.9: not found"
-        );
-        assert_eq!(
-            PullError::Denied.text("10.90.0.1:5001/nouser/nosuch:1", RESOLVER),
-            "pull access denied for 10.90.0.1:5001/nouser/nosuch, repository does not exist or may require 'docker login'"
-        );
-        assert!(
-            PullError::Denied.text("docker.io/library/nope:1", RESOLVER).starts_with("pull access denied for nope, ")
-        );
-        assert!(
-            PullError::Unreachable
-                .text("10.90.0.1:5000/a/b:1", RESOLVER)
-                .ends_with("/v2/a/b/manifests/1\": dial tcp 10.90.0.1:5000: connect: network is unreachable")
-        );
-    }
 
     #[test]
     fn outages_apply_globally_or_per_host() {

@@ -1,7 +1,7 @@
 //! A host's persistent state (Raft log, node identity, agent tasks), and the effect of crashes and disk faults on it.
 
 use super::event::Event;
-use super::{Env, Host};
+use super::{Env, Host, World};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::net::HostId;
@@ -47,6 +47,13 @@ pub struct NodeIdentity {
     pub managers: Vec<(NodeKey, HostId)>,
 }
 
+impl World {
+    /// Whether a host's disk is full, and stays so when it is slowed down.
+    pub(crate) fn keeps_disk_full(&self, host: HostId) -> bool {
+        self.host(host).disk.full && self.env.rules.slow_disks_stay_full
+    }
+}
+
 impl Host {
     /// Whether a write to the Raft log fails. A full disk spares a log that exists (raft-and-security.md §1.11).
     #[inline]
@@ -61,10 +68,14 @@ impl Host {
 
     /// Sets the time of a write, and frees the disk's space.
     pub(super) fn reset_disk(&mut self, latency: Duration, env: &mut Env) {
-        // Keep the latency above zero, or a write would complete in the middle of the pass that issued it.
-        self.disk.latency = latency.max(Duration::from_micros(1));
         self.disk.full = false;
         self.log_exhausted = false;
+        self.set_disk_latency(latency, env);
+    }
+
+    pub(super) fn set_disk_latency(&mut self, latency: Duration, env: &mut Env) {
+        // Keep the latency above zero, or a write would complete in the middle of the pass that issued it.
+        self.disk.latency = latency.max(Duration::from_micros(1));
         // The engine's own times already include the writes of a sound disk.
         let delay = (latency - env.settings.disk_latency).max(Duration::ZERO);
         for (at, timer) in self.engine.set_disk_delay(delay, env.kernel.now()) {

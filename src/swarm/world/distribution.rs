@@ -1,24 +1,21 @@
 //! Carries out builds, pushes and logins. They need the whole world, because a registry may be a container on another
 //! host that is reached through the routing mesh.
 
-use super::dataplane::follow;
 use super::event::{ClientId, Event};
-use super::{DaemonState, World};
+use super::{DaemonState, Host, World};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::swarm::api::call::{ApiCall, Reply};
 use crate::swarm::api::distribution::{Build, Operation};
+use crate::swarm::api::query::Query;
 use crate::swarm::api::{ApiError, ExecResult, Filters, Request, Response};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::EngineTimer;
 use crate::swarm::daemon::build::{Builder, context};
 use crate::swarm::daemon::engine::disk::DiskWrite;
 use crate::swarm::daemon::image::{canonical, familiar, repository, tag};
-use crate::swarm::daemon::registry::{HUB, NO_CREDENTIALS, Storage, domain, layers_of};
-use crate::swarm::network::path::{PacketOutcome, RequestSource};
-use crate::swarm::network::record::Endpoint;
-use std::net::Ipv4Addr;
+use crate::swarm::daemon::registry::{CallPurpose, HUB, NO_CREDENTIALS, domain, layers_of};
 use std::sync::Arc;
 
 /// The duration of one build step.
@@ -33,31 +30,48 @@ struct Progress {
     duration: Duration,
 }
 
+impl Host {
+    pub(super) fn accepts_requests(&self) -> bool {
+        self.daemon == DaemonState::Running && self.serves && !self.is_paused()
+    }
+}
+
 impl World {
     /// Intercepts a request or an engine timer before the host handles it. Returns true if the event was consumed.
     pub(super) fn distribute(&mut self, event: &Event) -> bool {
         let (client, number, host, request) = match event {
             Event::Request { client, number, host, body } => (*client, *number, *host, &**body),
-            Event::Engine(host, EngineTimer::Pulled(..) | EngineTimer::ClientPulled(_)) => {
-                self.refresh_registry_routes(*host);
+            Event::Engine(host, timer @ (EngineTimer::Pulled(..) | EngineTimer::ClientPulled(_))) => {
+                self.prepare_pull_timer(*host, *timer);
                 return false;
             }
             _ => return false,
         };
         let request_id = RequestId { client, number };
-        let Some(ApiCall::Distribution(operation)) = self.env.exchanges.calls.get(&request_id).map(Arc::as_ref) else {
-            if let Request::ServiceCreate { spec, .. } | Request::ServiceUpdate { spec, .. } = request {
-                self.discover_registry(host, &spec.task_template.container_spec.image);
-            } else if let Request::ImagePull(image) = request {
+        let call = self.env.exchanges.calls.get(&request_id).cloned();
+        let operation = match (call.as_deref(), request) {
+            (Some(ApiCall::Distribution(operation)), _) => operation.clone(),
+            (Some(ApiCall::Query(Query::Manifest(image))), _) => {
                 self.discover_registry(host, image);
+                return self.awaits_digest(event, client, host, image);
             }
-            return false;
+            (
+                _,
+                Request::ServiceCreate { spec, query_registry } | Request::ServiceUpdate { spec, query_registry, .. },
+            ) => {
+                let image = &spec.task_template.container_spec.image;
+                self.discover_registry(host, image);
+                return *query_registry && self.awaits_digest(event, client, host, image);
+            }
+            (_, Request::ImagePull(image)) => {
+                self.discover_registry(host, image);
+                return false;
+            }
+            _ => return false,
         };
-        let daemon = self.host(host);
-        if daemon.daemon != DaemonState::Running || !daemon.serves || daemon.is_paused() {
+        if !self.host(host).accepts_requests() {
             return false;
         }
-        let operation = operation.clone();
         self.env.exchanges.calls.remove(&request_id);
         let mut progress = Progress::default();
         let result = self.run_operation(operation, client, host, &mut progress);
@@ -69,6 +83,15 @@ impl World {
         let after = self.env.settings.api_latency + progress.duration;
         self.env.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(response) });
         true
+    }
+
+    /// Shows an engine the registries in the cluster. A pull takes one turn of a load balancer, when it ends.
+    fn prepare_pull_timer(&mut self, host: HostId, timer: EngineTimer) {
+        if self.host(host).engine.awaits_registry(timer) {
+            self.env.registry = self.registries_from(host);
+        } else {
+            self.connect_registry_routes(host);
+        }
     }
 
     fn run_operation(
@@ -107,10 +130,10 @@ impl World {
                     host.with_daemon(env, |daemon| daemon.image_commit(&container, name.as_deref(), &changes))?;
             }
             Operation::Login(domain) => {
-                self.authenticate(id, &domain)?;
+                self.authenticate(id, &domain, progress)?;
                 self.env.registry.distribution_mut().logins.push((client_host, domain));
             }
-            Operation::Authenticate(domain) => self.authenticate(id, &domain)?,
+            Operation::Authenticate(domain) => self.authenticate(id, &domain, progress)?,
             Operation::Present(credentials) => {
                 env.registry.distribution_mut().presented.insert(client, credentials);
             }
@@ -119,7 +142,7 @@ impl World {
             }
             Operation::ForwardCredentials => env.registry.distribution_mut().forwarding.push(client),
             Operation::PluginInstall(reference, name) => {
-                progress.duration = host.with_daemon(env, |daemon| daemon.plugin_install(&reference, &name))?
+                host.with_daemon(env, |daemon| daemon.plugin_install(&reference, &name, &mut progress.duration))?
             }
             Operation::PluginChange(name, state, force) => {
                 host.with_daemon(env, |daemon| daemon.plugin_change(&name, state, force))?
@@ -152,93 +175,11 @@ impl World {
         Ok(())
     }
 
-    fn authenticate(&mut self, host: HostId, domain: &str) -> Result<(), ApiError> {
+    fn authenticate(&mut self, host: HostId, domain: &str, progress: &mut Progress) -> Result<(), ApiError> {
         let refused = |reason| ApiError::new(500, format!("Get \"https://{domain}/v2/\": {reason}"));
-        self.connect_to_registry(host, domain).map_err(refused)?;
+        self.call_registry(host, domain, CallPurpose::Login, &mut progress.duration).map_err(refused)?;
         self.env.assume(t!(images_password_accepted, registry = domain));
         Ok(())
-    }
-
-    /// The address of a registry, if it is the loopback interface or one of the hosts.
-    fn registry_address(&self, domain: &str) -> Option<(Ipv4Addr, u16)> {
-        if domain == HUB {
-            return None;
-        }
-        let (name, port) = domain.split_once(':').unwrap_or((domain, "443"));
-        let address = if name == "localhost" { Some(Ipv4Addr::LOCALHOST) } else { name.parse().ok() };
-        let host = self.hosts.iter().find(|host| *host.name == *name || Some(host.interface) == address);
-        let address = host.map(|host| host.interface).or(address.filter(Ipv4Addr::is_loopback))?;
-        Some((address, port.parse().ok()?))
-    }
-
-    /// Returns the registry container that accepts the connection, or `None` for a registry outside the cluster.
-    fn connect_to_registry(&mut self, host: HostId, domain: &str) -> Result<Option<(Endpoint, Storage)>, String> {
-        let address = self.registry_address(domain);
-        let dialled = match address {
-            Some((ip, port)) if !ip.is_loopback() => format!("{ip}:{port}"),
-            _ => domain.to_owned(),
-        };
-        let failed = |reason| Err(format!("dial tcp {dialled}: {reason}"));
-        let Some(address) = address else {
-            return if self.env.registry.reaches(host) { Ok(None) } else { failed("connect: network is unreachable") };
-        };
-        let (outcome, path) = follow(&self.hosts, &self.env, RequestSource::Host(host), address, None, false);
-        if let Some(entry) = path.entry.filter(|_| path.fresh) {
-            entry.take(self.host_mut(entry.host).0);
-        }
-        let endpoint = match outcome {
-            PacketOutcome::Taken { by: endpoint, .. } => endpoint,
-            PacketOutcome::Refused | PacketOutcome::Reset => return failed("connect: connection refused"),
-            PacketOutcome::NoRoute => return failed("connect: no route to host"),
-            _ => return failed("i/o timeout"),
-        };
-        let engine = &self.host(endpoint.host).engine;
-        let storage =
-            engine.containers.get(&endpoint.container).and_then(|container| Storage::of(container, &engine.paths));
-        let storage = storage.ok_or("unexpected status: 404 Not Found")?;
-        if !address.0.is_loopback() {
-            self.env.assume(t!(images_insecure_registry, registry = domain));
-        }
-        Ok(Some((endpoint, storage)))
-    }
-
-    /// Starts to treat an image's registry as part of the cluster once a registry container exists or the image is built.
-    fn discover_registry(&mut self, host: HostId, image: &str) {
-        let domain = domain(image);
-        if self.registry_address(domain).is_none() {
-            // Only official images have no namespace, so such a name needs no assumption.
-            let name = familiar(image);
-            if name.contains('/')
-                && !name.contains('@')
-                && self.env.registry.was_never_built(image, &self.env.catalogue)
-            {
-                self.env.assume(t!(images_tag_not_built, image = name));
-            }
-            if !self.env.catalogue.is_closed()
-                && let Some(intended) = self.env.registry.misspelt(image, &self.env.catalogue)
-            {
-                self.env.assume(t!(images_misspelt, name, intended));
-            }
-            return;
-        }
-        let mut containers = self.hosts.iter().flat_map(|host| host.engine.containers.values());
-        let is_own = self.env.registry.needs_push(image, &self.env.catalogue).value;
-        if is_own || containers.any(|container| container.contents.name == "registry") {
-            self.env.registry.distribution_mut().hosted.insert(domain.to_owned());
-        } else if !self.env.registry.distribution.hosted.contains(domain) {
-            self.env.assume(t!(images_no_registry, registry = domain));
-        }
-        self.refresh_registry_routes(host);
-    }
-
-    /// Refreshes a host's route to each registry in the cluster.
-    fn refresh_registry_routes(&mut self, host: HostId) {
-        for domain in self.env.registry.distribution.hosted.clone() {
-            let route = self.connect_to_registry(host, &domain).transpose();
-            let routes = &mut self.env.registry.distribution_mut().routes;
-            routes.retain(|(from, to, _)| *from != host || *to != domain);
-            routes.extend(route.map(|route| (host, domain, route.map(|(_, storage)| storage))));
-        }
     }
 
     fn build_image(
@@ -247,7 +188,7 @@ impl World {
         request: &Build,
         progress: &mut Progress,
     ) -> Result<(), String> {
-        self.refresh_registry_routes(id);
+        self.connect_registry_routes(id);
         let files = &self.host(client_host).engine.paths;
         let context = match request.context.as_str() {
             "" => Default::default(),
@@ -262,9 +203,10 @@ impl World {
         let rules = env.rules;
         let withheld = host.engine.paths.withheld().clone();
         let mut fetch = |name: &str| {
-            let (image, pull_time) = host.with_daemon(env, |daemon| daemon.base_image(name))?;
+            let mut pull_time = Duration::ZERO;
+            let image = host.with_daemon(env, |daemon| daemon.base_image(name, &mut pull_time));
             progress.duration = progress.duration.max(pull_time);
-            Ok(image)
+            image
         };
         let mut builder = Builder {
             request,
@@ -315,7 +257,7 @@ impl World {
         }
         let image = engine.image(&name, &self.env.catalogue);
         let logged_in = self.env.registry.requester(client, id, "", &name).logged_in;
-        let target = self.connect_to_registry(id, domain);
+        let target = self.call_registry(id, domain, CallPurpose::Push, &mut progress.duration);
         let target =
             target.map_err(|reason| format!("failed to do request: Head \"https://{domain}/v2/\": {reason}"))?;
         let existed = match target {
@@ -345,7 +287,6 @@ impl World {
                 } else {
                     self.env.assume(t!(images_pushed_public, repository = familiar_name));
                 }
-                progress.duration = self.env.registry.delay();
                 let before = self.env.registry.distribution_mut().tags.insert(name.clone(), image.id().to_owned());
                 before.as_deref() == Some(image.id())
             }

@@ -154,6 +154,8 @@ impl World {
         }
         if matches!(packet.body, Body::Raft(_)) {
             self.reply_to_raft_message(&packet);
+        } else if matches!(packet.body, Body::Join { .. }) && self.refuses_root(&packet) {
+            return;
         }
         self.on_host(to, |receiver, env| receiver.deliver(&packet, env));
         self.env.packets.recycle(packet);

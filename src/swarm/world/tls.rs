@@ -5,12 +5,13 @@
 //! renewals always open a new one. Authorisation (role, removal) is checked where a call arrives.
 
 use super::World;
-use super::event::{Body, Event, Packet, TlsFailure};
+use super::event::{Body, Event, JoinError, Packet, TlsFailure};
 use crate::net::{HostId, Transit};
 use crate::swarm::agent::CALL_TIMEOUT;
 use crate::swarm::ca::authorize::{MANAGERS, authorize};
 use crate::swarm::ca::{Credentials, TlsError};
 use crate::swarm::dispatcher::ToDispatcher;
+use crate::swarm::object::token_digest;
 use std::sync::Arc;
 
 impl Body {
@@ -78,6 +79,26 @@ impl World {
                 false
             }
         }
+    }
+
+    /// Refuses a join if the joining host finds the root certificate that it downloads out of date. No node is created then.
+    #[cold]
+    pub(super) fn refuses_root(&mut self, packet: &Packet) -> bool {
+        let Body::Join { call, host, request, via: None } = &packet.body else { return false };
+        let manager = self.host(packet.to);
+        let Some(cluster) = manager.manager.as_ref().and_then(|manager| manager.state.cluster.as_ref()) else {
+            return false;
+        };
+        // The root is compared with the token before its dates are read.
+        if token_digest(&request.token).is_some_and(|expected| expected != cluster.root.digest_hex()) {
+            return false;
+        }
+        let Err(error) = self.host(*host).check_root(&cluster.root, &self.env) else { return false };
+        let result = Arc::new(Err(JoinError { message: error.to_string() }));
+        let body = Body::JoinDone { call: *call, host: *host, result, via: None };
+        let boot = manager.boot;
+        self.env.send(packet.to, boot, packet.from, None, body);
+        true
     }
 
     /// Whether a manager's message comes from a node that its receiver has blacklisted. Every call is authorised, so an

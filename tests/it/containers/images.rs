@@ -2,6 +2,7 @@
 
 mod build;
 mod catalogue;
+mod outages;
 mod registry;
 
 use swarmlab::Lab;

@@ -165,11 +165,11 @@ fn overlay_addresses_are_allocated_in_the_recorded_order() {
     let [network, first, second, third, inspect] =
         recorded("docker-29/01-lab", [86_433, 86_545, 86_602, 86_672, 94_866]);
     let mut lab = single_node();
-    // The recorded host had the images already.
+    // The recorded host had the images already, under their tags.
     let pulled = lab.control(
-        "docker service create -q --name first --replicas 1 diamol/ch09-image-of-the-day; \
-         docker service create -q --name second --replicas 1 diamol/ch09-access-log; \
-         docker service create -q --name third --replicas 1 diamol/ch09-image-gallery; \
+        "docker service create -q --no-resolve-image --name first --replicas 1 diamol/ch09-image-of-the-day; \
+         docker service create -q --no-resolve-image --name second --replicas 1 diamol/ch09-access-log; \
+         docker service create -q --no-resolve-image --name third --replicas 1 diamol/ch09-image-gallery; \
          docker service rm first second third; wait 15s; registry down",
     );
     assert_eq!(pulled.status, 0, "{}", pulled.stderr);

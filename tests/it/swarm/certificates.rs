@@ -4,6 +4,7 @@
 
 use crate::support::cluster::TestCluster;
 use crate::support::{parse_scenario, run_failures};
+use swarmlab::Lab;
 use swarmlab::observe::WorldView;
 use swarmlab::scenario::run::{Options, Run, run};
 use swarmlab::swarm::object::Role;
@@ -183,4 +184,41 @@ fn a_join_fails_if_the_new_certificate_is_not_yet_valid() {
         lab.ok("w1", &join);
         assert_eq!(lab.ok("w1", state), "active\n");
     }
+}
+
+const ROOT_ERROR: &str =
+    "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid";
+
+#[test]
+fn a_join_checks_the_root_certificate_before_a_node_is_created() {
+    let join = "ssh w1 docker swarm join --token $(docker swarm join-token -q worker) m1:2377";
+    for offset in ["-30m", "-2h", "+200000h"] {
+        let mut lab = Lab::new(1, 1);
+        lab.run(&format!("ssh w1 docker swarm leave; docker node rm -f w1; clock w1 {offset}")).unwrap();
+        let start = lab.now();
+        let output = lab.run(&format!("! {join} 2>&1")).unwrap();
+        assert!(output.contains(ROOT_ERROR), "{output}");
+        assert_eq!((lab.now() - start).as_secs(), 10);
+        lab.check("nodes.size() == 1").unwrap();
+        lab.run(&format!("clock w1 ok; clock w1 -4m; {join}")).unwrap();
+    }
+}
+
+#[test]
+fn a_daemon_checks_the_root_certificate_before_its_lock() {
+    let mut lab = Lab::new(1, 1);
+    lab.run("docker swarm update --autolock").unwrap();
+    for host in ["w1", "m1"] {
+        let restart = format!("clock {host} -30m; stop {host} daemon; boot {host}; wait 20s");
+        let info = format!("ssh {host} \"docker info -f '{{{{.Swarm.LocalNodeState}}}} {{{{.Swarm.Error}}}}'\"");
+        let output = lab.run(&format!("{restart}; {info}")).unwrap();
+        assert!(output.contains(&format!("error {ROOT_ERROR}")), "{output}");
+    }
+}
+
+#[test]
+fn a_clock_that_is_behind_by_less_than_the_age_of_the_root_does_no_harm() {
+    let mut lab = Lab::new(1, 1);
+    lab.run("wait 40m; clock w1 -30m; stop w1 daemon; boot w1; wait 30s").unwrap();
+    lab.check(r#"nodes["w1"].status == "ready""#).unwrap();
 }

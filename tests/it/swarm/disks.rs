@@ -99,3 +99,20 @@ fn a_manager_that_restarts_for_lack_of_space_never_counts_for_the_margin() {
         assert!(!answer.contains("available (3 of 3"), "{answer}");
     }
 }
+
+#[test]
+fn only_ok_frees_a_disk() {
+    for faults in
+        ["disk m1 full; disk m1 slow=1s", "disk m1 slow=1s; disk m1 full", "disk m1 exhausted; disk m1 slow=0s"]
+    {
+        let mut lab = Lab::new(1, 0);
+        lab.run(faults).unwrap();
+        assert_no_space(&mut lab, "docker volume create data");
+        lab.run("heal all; docker volume create data").unwrap();
+    }
+    let mut lab = Lab::new(1, 0);
+    lab.run("disk m1 full; disk m1 slow=1s").unwrap();
+    let start = lab.now();
+    lab.run(WRITE).unwrap();
+    assert!(lab.now() - start >= Duration::from_secs(1));
+}

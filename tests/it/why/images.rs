@@ -80,7 +80,7 @@ fn pull_starts_during_the_restart_delay() {
     check_in(
         1,
         2,
-        "registry slow=60s; docker service create -d --name web --constraint node.role==worker nginx
+        "registry slow=15s; docker service create -d --no-resolve-image --name web --constraint node.role==worker nginx
          kill w1; wait 20s; why web.1",
         &[fact!(pulling, node = "w2", image = "nginx:latest", since = "10.601s")],
     );
@@ -118,9 +118,9 @@ fn pull_and_start_times_exclude_other_delays() {
     check_in(
         1,
         2,
-        "registry slow=60s; docker service create -d --name web --constraint node.role==worker nginx
+        "registry slow=15s; docker service create -d --no-resolve-image --name web --constraint node.role==worker nginx
          kill w1; wait 90s; why web.1",
-        &[fact!(slow_prepare, duration = "1m2s"), also(fault("registry slow=60s"))],
+        &[fact!(slow_prepare, duration = "1m2s"), also(fault("registry slow=15s"))],
     );
     check_in(
         1,
@@ -183,8 +183,8 @@ fn slow_pull_is_blamed_on_faults_before_it_began() {
     check_in(
         1,
         1,
-        &format!("registry slow=15s; {image}; {create}; wait 90s; why b.1"),
-        &[fact!(slow_prepare, duration = "1m15s"), blamed(image), blamed("registry slow=15s")],
+        &format!("registry slow=5s; {image}; {create}; wait 90s; why b.1"),
+        &[fact!(slow_prepare, duration = "1m20s"), blamed(image), blamed("registry slow=5s")],
     );
     // A second task on the same node waits for the pull of the first.
     check_in(

@@ -5,11 +5,13 @@ use super::failure::Failure;
 use super::finding::{Finding, some_of};
 use super::{network, ports};
 use crate::i18n::t;
+use crate::net::EPHEMERAL;
 use crate::observe::faults::{FaultId, FaultKind};
 use crate::shell::quote;
 use crate::swarm::daemon::image::{canonical, familiar, repository, tag, without_digest};
 use crate::swarm::daemon::official;
-use crate::swarm::daemon::registry::{PullError, Requester, domain};
+use crate::swarm::daemon::registry::{ConnectError, PullFailure, domain};
+use crate::swarm::network::DATA_PORT;
 use crate::swarm::object::{Service, TaskState};
 use crate::swarm::world::Host;
 
@@ -20,7 +22,7 @@ struct Pull<'a> {
     reference: &'a str,
     /// The reference as the user wrote it.
     image: &'a str,
-    error: PullError,
+    error: PullFailure,
     /// Whether the pull would succeed with credentials.
     needs_login: bool,
 }
@@ -38,13 +40,11 @@ pub(super) fn pull(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let phrases = ["pull access denied", "failed to resolve reference", "No such image", "failed to copy"];
     let task = failure.task.filter(|_| phrases.iter().any(|phrase| failure.error.contains(phrase)))?;
     let (service, host, reference, env) = (failure.service?, failure.host, &*task.spec.image, &cx.world.env);
-    let locate = |logged_in| {
-        let requester = Requester { host: host.id, hostname: &host.name, logged_in };
-        env.registry.locate(reference, requester, &env.catalogue).map(drop).map_err(|(error, _)| error)
-    };
     let credentials = env.registry.distribution.service_credentials.get(&service.id.text());
-    let result = locate(credentials.is_some_and(|registry| registry == domain(reference)));
-    let Some(error) = result.err().filter(|_| !host.engine.has_image(reference)) else {
+    let logged_in = credentials.is_some_and(|registry| registry == domain(reference));
+    let result =
+        if host.engine.can_use_image(reference) { Ok(()) } else { cx.world.try_pull(host.id, reference, logged_in) };
+    let Err(error) = result else {
         if task.status.state != TaskState::Preparing {
             return Some(failure.repaired());
         }
@@ -52,7 +52,8 @@ pub(super) fn pull(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
         return Some(finding.advise(t!(next_replace_tasks)).run(cx.update(service, "--force")));
     };
     let image = familiar(without_digest(reference));
-    let pull = Pull { failure, service, reference, image, error, needs_login: locate(true).is_ok() };
+    let needs_login = cx.world.try_pull(host.id, reference, true).is_ok();
+    let pull = Pull { failure, service, reference, image, error, needs_login };
     PULL_RULES.iter().find_map(|rule| rule(cx, &pull))
 }
 
@@ -70,43 +71,69 @@ fn credentials_not_forwarded(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Findin
     })
 }
 
-/// Why a host does not learn of the tasks of a registry that is published in the routing mesh.
-fn mesh_obstacle(cx: &Context<'_>, host: &Host, registry: &str) -> Option<Finding> {
-    let (service, _) = ports::publisher(cx, registry.rsplit(':').next()?.parse().ok()?)?;
-    if !service.needs_ingress() {
-        return None;
+fn registry_unreachable(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
+    let error = pull.error.connect_error()?;
+    let (host, image, registry, env) = (pull.failure.host, pull.image, domain(pull.reference), &cx.world.env);
+    let is_hosted = env.registry.is_hosted(pull.reference, &env.catalogue);
+    if is_hosted && let Some(finding) = own_registry_obstacle(cx, pull) {
+        return Some(finding);
     }
-    cx.running(service).iter().find_map(|(server, _)| network::gossip_between(cx, host, server))
+    let node = &host.name;
+    let is_slow = !is_hosted && *error == ConnectError::ResponseTimeout;
+    let cause = match error {
+        ConnectError::Refused(_) => t!(cause_registry_refuses, image, node, registry),
+        _ if is_slow => t!(cause_registry_too_slow, image, node, registry, delay = env.registry.delay()),
+        _ => t!(cause_registry_unreachable, image, node, registry),
+    };
+    let is_stuck = pull.failure.task?.status.state == TaskState::Preparing;
+    let advice = if is_stuck { t!(next_restore_registry) } else { t!(next_restore_registry_and_wait) };
+    let has_digest = host.engine.has_content(pull.reference);
+    let finding = Finding::error(cause).fact(has_digest.then(|| t!(evidence_digest_only, node, image))).advise(advice);
+    Some(if is_slow || (!is_hosted && env.registry.is_down()) {
+        finding.naming([FaultId::Registry]).run("registry up".to_owned())
+    } else if is_hosted || env.registry.reaches(host.id) {
+        finding
+    } else {
+        finding.naming([FaultId::Host(FaultKind::Registry, host.id)]).run(format!("registry up for {node}"))
+    })
 }
 
-fn registry_unreachable(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
-    if !pull.error.is_temporary() {
-        return None;
+/// What keeps a host from a registry in the cluster.
+fn own_registry_obstacle(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
+    let (host, image, registry) = (pull.failure.host, pull.image, domain(pull.reference));
+    let (address, port) = cx.world.registry_address(registry)?;
+    let entry = if address.is_loopback() { host } else { cx.hosts().find(|other| other.interface == address)? };
+    let lead = t!(cause_registry_unreachable, image, node = host.name, registry);
+    if let Some(finding) =
+        network::obstacle(cx, host, entry, port).or_else(|| network::obstacle(cx, entry, host, EPHEMERAL))
+    {
+        return Some(finding.after(lead));
     }
-    let (host, image, registry, env) = (pull.failure.host, pull.image, domain(pull.reference), &cx.world.env);
-    let is_loopback = registry.starts_with("localhost") || registry.starts_with("127.");
-    let is_hosted = env.registry.is_hosted(pull.reference, &env.catalogue);
-    if is_hosted && is_loopback {
-        let cause = t!(cause_registry_on_localhost, image, node = host.name, registry);
-        if let Some(finding) = mesh_obstacle(cx, host, registry) {
+    if let Some((service, config)) = ports::publisher(cx, port) {
+        let servers = cx.running(service);
+        if servers.is_empty() {
+            return Some(cx.nested(|| ports::unserved(cx, entry, port))?.after(lead));
+        }
+        if config.ingress {
+            let finding = servers.iter().find_map(|(server, _)| mesh_obstacle(cx, entry, server))?;
             return Some(finding.after(t!(cause_registry_behind_mesh, node = host.name, registry)));
         }
-        return Some(Finding::error(cause).advise(t!(next_registry_service)).run(cx.manager("docker service ls")));
     }
-    let finding = Finding::error(t!(cause_registry_unreachable, image, node = host.name, registry));
-    let finding = finding.advise(t!(next_restore_registry));
-    Some(if is_hosted || env.registry.reaches(host.id) {
-        finding
-    } else if env.registry.is_down() {
-        finding.naming([FaultId::Registry]).run("registry up".to_owned())
-    } else {
-        finding.naming([FaultId::Host(FaultKind::Registry, host.id)]).run(format!("registry up for {}", host.name))
-    })
+    if !address.is_loopback() {
+        return None;
+    }
+    let cause = t!(cause_registry_on_localhost, image, node = host.name, registry);
+    Some(Finding::error(cause).advise(t!(next_registry_service)).run(cx.manager("docker service ls")))
+}
+
+/// Why the routing mesh does not lead from one host to a task on another.
+fn mesh_obstacle(cx: &Context<'_>, entry: &Host, server: &Host) -> Option<Finding> {
+    network::gossip_between(cx, entry, server).or_else(|| network::obstacle(cx, entry, server, DATA_PORT))
 }
 
 fn only_local(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     let (env, image) = (&cx.world.env, pull.image);
-    let holders: Vec<&Host> = cx.hosts().filter(|host| host.engine.has_image(pull.reference)).collect();
+    let holders: Vec<&Host> = cx.hosts().filter(|host| host.engine.can_use_image(pull.reference)).collect();
     let first = holders.first().filter(|_| env.registry.expected(pull.reference).is_none())?;
     if first.engine.custom_image(pull.reference).is_some_and(|own| was_pushed(cx, own.id())) {
         let pushes = cx.commands.iter().filter(|command| command.docker.ends_with("push") && !command.failed);
@@ -131,8 +158,7 @@ fn only_local(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
             finding.advise(advice).run(cx.docker_on(first, "docker image ls"))
         });
     }
-    let answers =
-        matches!(env.registry.locate(pull.reference, requester, &env.catalogue), Err((PullError::Missing, _)));
+    let answers = cx.world.try_pull(first.id, pull.reference, requester.logged_in) == Err(PullFailure::Missing);
     Some(match env.registry.is_hosted(pull.reference, &env.catalogue) && answers {
         true => finding.advise(t!(next_push)).run(cx.docker_on(first, &format!("docker push {}", quote(image)))),
         false => finding.advise(t!(next_tag_and_push)).run(cx.docker_on(first, "docker image ls")),
@@ -160,7 +186,7 @@ fn missing_from_own_registry(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Findin
 fn no_such_image(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     let (image, name) = (pull.image, pull.service.name());
     let cause = match pull.error {
-        PullError::Denied => t!(cause_no_such_repository, name, image),
+        PullFailure::Denied | PullFailure::NoCredentials => t!(cause_no_such_repository, name, image),
         _ if official::exists(image) => t!(cause_no_such_tag, name, repository = repository(image), tag = tag(image)),
         _ => t!(cause_no_such_image, name, image),
     };

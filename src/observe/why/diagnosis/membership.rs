@@ -190,8 +190,9 @@ pub(super) fn join_obstacle(cx: &Context<'_>, command: &Command<'_>) -> Option<F
     }
     let is_skewed = |host: &&Host| host.clock_ahead(cx.world.now()).as_nanos().abs() >= CLOCK_TOLERANCE.as_nanos();
     let skewed = [host, target].into_iter().find(is_skewed).filter(|_| command.output.contains("certificate"));
-    let finding = skewed
-        .map(|host| node::skewed_clock(cx, host))
+    let root = if command.output.contains("Root CA") { node::root_out_of_date(cx, host, target) } else { None };
+    let finding = root
+        .or_else(|| skewed.map(|host| node::skewed_clock(cx, host)))
         .or_else(|| network::obstacle(cx, host, target, SWARM_PORT))
         .or_else(|| node::out_of_contact(cx, target))
         .or_else(|| super::quorum::lost(cx))

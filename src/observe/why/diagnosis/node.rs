@@ -146,6 +146,11 @@ fn locked(cx: &Context<'_>, host: &Host) -> Option<Finding> {
 
 /// A clock is so wrong that this host and a manager reject each other's certificates.
 fn wrong_clock(cx: &Context<'_>, host: &Host) -> Option<Finding> {
+    if matches!(&host.not_started, Some(NotStarted::Failed(error)) if error.contains("Root CA"))
+        && let Some(finding) = root_out_of_date(cx, host, host)
+    {
+        return Some(finding);
+    }
     let (now, own) = (cx.world.now(), &host.disk.credentials.as_ref()?.certificate);
     // An established connection is not checked again.
     let has_failed = host.not_started.is_some() || !host.refused_by.is_empty() || is_reported_down(cx, host);
@@ -160,6 +165,21 @@ fn wrong_clock(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     };
     let wrong = std::iter::once(host).chain(managers.clone()).find(|other| has_failed && rejects(other))?;
     Some(skewed_clock(cx, wrong))
+}
+
+/// By a host's clock, the root certificate that `holder` has is not valid.
+pub(super) fn root_out_of_date(cx: &Context<'_>, host: &Host, holder: &Host) -> Option<Finding> {
+    let (root, now) = (&holder.disk.credentials.as_ref()?.trust, cx.world.now());
+    let error = host.check_root(root, &cx.world.env).err()?;
+    if root.validate(now).is_ok() {
+        return Some(skewed_clock(cx, host));
+    }
+    if error.wall > error.bound {
+        return None;
+    }
+    let remaining = Duration::from_secs((error.bound - error.wall).as_secs() + 1);
+    let finding = Finding::error(t!(cause_root_not_yet_valid, node = host.name, remaining));
+    Some(finding.advise(t!(next_wait)).run(format!("wait {remaining}")))
 }
 
 pub(super) fn skewed_clock(cx: &Context<'_>, host: &Host) -> Finding {

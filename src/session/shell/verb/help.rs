@@ -248,6 +248,7 @@ fn details(verb: &str) -> Option<Text> {
         "partition" => t!(help_partition_details),
         "boot" => t!(help_several, verb),
         "disk" => t!(help_disk_details),
+        "registry" => t!(help_registry_details),
         "link" => t!(help_link_details),
         "heal" => t!(help_heal_details),
         "clock" => t!(help_clock_details),

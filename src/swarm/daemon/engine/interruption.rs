@@ -11,7 +11,8 @@ impl Engine {
     pub(crate) fn forget_agent(&mut self) {
         self.provision.forget_agent();
         self.preparing.clear();
-        self.pulls.retain(|reference, _| self.client_pulls.values().any(|(_, _, pulled, _)| pulled == reference));
+        self.pulls.retain(|reference, _| self.client_pulls.values().any(|pull| pull.reference == *reference));
+        self.registry_calls.clear();
         self.pull_errors.clear();
         self.starting.clear();
         self.waiting.clear();
@@ -44,7 +45,7 @@ impl Engine {
     /// Takes the pending client requests. The caller must respond to them.
     pub fn take_clients(&mut self) -> Vec<(ClientId, u64)> {
         let standalone = self.take_container_clients();
-        let pulls = std::mem::take(&mut self.client_pulls).into_values().map(|(client, number, ..)| (client, number));
+        let pulls = std::mem::take(&mut self.client_pulls).into_values().map(|pull| (pull.client, pull.number));
         let waiting = std::mem::take(&mut self.clients).into_values().flatten();
         pulls.chain(waiting.map(|waiting| (waiting.client, waiting.number))).chain(standalone).collect()
     }

@@ -44,6 +44,36 @@ pub(crate) fn full_name(reference: &str) -> String {
 }
 
 impl Engine {
+    /// Whether a reference names an image on this host. An image that was pulled by digest does not answer to its tag.
+    pub fn has_image(&self, reference: &str) -> bool {
+        if self.custom_image(reference).is_some() {
+            return true;
+        }
+        self.catalogue_names(reference).is_some_and(|names| names.tagged || reference.contains('@'))
+    }
+
+    /// Whether the host has what a reference names, under that name or by its digest.
+    pub(crate) fn has_content(&self, reference: &str) -> bool {
+        self.custom_image(reference).is_some() || self.catalogue_names(reference).is_some()
+    }
+
+    /// Like [`Self::has_image`], for a task or a build. Before model 1.12, they took a digest for its tag.
+    pub(crate) fn can_use_image(&self, reference: &str) -> bool {
+        if self.rules.pulls_follow_docker { self.has_image(reference) } else { self.has_content(reference) }
+    }
+
+    /// The forms under which the host has the catalogue's image of this name.
+    fn catalogue_names(&self, reference: &str) -> Option<ImageNames> {
+        if self.images.is_empty() {
+            return None;
+        }
+        let name = canonical(reference);
+        if self.custom_images.keys().any(|stored| without_digest(stored) == name) {
+            return None;
+        }
+        self.images.get(&name).copied()
+    }
+
     /// The locally built, committed or tagged image that a reference resolves to.
     pub(crate) fn custom_image(&self, reference: &str) -> Option<&Image> {
         if self.custom_images.is_empty() {

@@ -138,7 +138,8 @@ impl Daemon<'_> {
         let pinned = Reference::parse(name).map_err(|error| ApiError::new(400, error.to_string()))?.digest;
         let image = name.split('@').next().unwrap_or(name);
         let requester = self.cx.registry.forwarded(client, self.id, self.name, image);
-        let Some((digest, platforms)) = self.cx.registry.manifest(image, requester, self.cx.catalogue) else {
+        let Some((digest, platforms)) = self.cx.registry.manifest(image, Some(client), requester, self.cx.catalogue)
+        else {
             return Err(ApiError::new(404, format!("image {name} could not be accessed on a registry")));
         };
         let platform = |platform: &Platform| json!({ "architecture": platform.architecture, "os": platform.os });

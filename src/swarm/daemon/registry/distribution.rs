@@ -1,11 +1,12 @@
 //! Resolves pulls against the images built and pushed in the lab, and the registry logins.
 
-use super::{PullError, Registry, Storage};
+use super::{ConnectError, DigestLookup, PullError, PullFailure, Registry, ResponseTime, Storage};
+use crate::engine::Duration;
 use crate::net::HostId;
 use crate::swarm::api::distribution::Credentials;
 use crate::swarm::client::ClientId;
-use crate::swarm::daemon::image::local::{Image, full_name, pinned_id};
-use crate::swarm::daemon::image::{Catalogue, canonical, repository, tag, without_registry};
+use crate::swarm::daemon::image::local::{Image, pinned_id};
+use crate::swarm::daemon::image::{Catalogue, canonical, repository, without_registry};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -32,7 +33,7 @@ pub(crate) struct Distribution {
     /// Registry addresses inside the cluster.
     pub hosted: BTreeSet<String>,
     /// For each pulling host and in-cluster registry, the registry's storage or the connection error.
-    pub routes: Vec<(HostId, String, Result<Storage, String>)>,
+    pub routes: Vec<(HostId, String, Result<Storage, ConnectError>)>,
     /// The registries to which each host's client has logged in.
     pub logins: Vec<(HostId, String)>,
     /// The running clients that use another host's daemon, each with its own host and the daemon's.
@@ -53,9 +54,6 @@ pub(crate) struct Requester<'a> {
     pub logged_in: bool,
 }
 
-/// Why a pull failed, with the engine's message.
-pub(crate) type PullFailure = (PullError, String);
-
 /// The registry of a reference.
 pub(crate) fn domain(reference: &str) -> &str {
     reference[..reference.len() - without_registry(reference).len()].strip_suffix('/').unwrap_or(HUB)
@@ -74,6 +72,9 @@ impl Registry {
     }
 
     pub(crate) fn client_ended(&mut self, client: ClientId) {
+        if let Some(DigestLookup::Pending(_)) = self.lookups.remove(&client) {
+            self.lookups.insert(client, DigestLookup::Abandoned);
+        }
         if !self.distribution.remote_clients.is_empty() {
             self.distribution_mut().remote_clients.retain(|(other, ..)| *other != client);
         }
@@ -180,8 +181,21 @@ impl Registry {
         self.distribution.tags.keys().any(|tagged| repository(tagged) == repository(&name))
     }
 
-    pub(crate) fn failure(&self, error: PullError, reference: &str) -> PullFailure {
-        (error, error.text(&canonical(reference), self.resolver()))
+    /// What a request for an image would find. A registry in the cluster is as the host's route last found it.
+    pub(crate) fn response_time(
+        &self,
+        reference: &str,
+        host: HostId,
+        hostname: &str,
+        catalogue: &Catalogue,
+    ) -> ResponseTime {
+        if self.is_hosted(reference, catalogue) {
+            return self.hosted_storage(reference, host).map(|_| Duration::ZERO);
+        }
+        match self.gives(&catalogue.behaviour(reference), host, hostname) {
+            Err(PullError::Unreachable) => Err(ConnectError::offline(domain(reference), self.resolver())),
+            _ => Ok(self.delay()),
+        }
     }
 
     /// Looks an image up in its registry. `Ok(None)` means the catalogue's image.
@@ -191,7 +205,7 @@ impl Registry {
         requester: Requester,
         catalogue: &Catalogue,
     ) -> Result<Option<Image>, PullFailure> {
-        let fail = |error| Err(self.failure(error, reference));
+        let fail = |error| Err(PullFailure::outside(error, reference, self.resolver()));
         let image = if self.is_hosted(reference, catalogue) {
             self.locate_hosted(reference, requester)?
         } else {
@@ -224,23 +238,18 @@ impl Registry {
     }
 
     fn locate_hosted(&self, reference: &str, requester: Requester) -> Result<&Image, PullFailure> {
-        let (domain, name) = (domain(reference), full_name(reference));
-        let route = self.distribution.routes.iter().find(|(host, to, _)| *host == requester.host && to == domain);
-        match route.map(|(_, _, route)| route) {
-            None => Err(self.failure(PullError::Unreachable, reference)),
-            Some(Err(reason)) => {
-                let path = repository(without_registry(reference));
-                let request = format!("Head \"http://{domain}/v2/{path}/manifests/{}\"", tag(reference));
-                let text = format!("failed to resolve reference \"{name}\": failed to do request: {request}: {reason}");
-                Err((PullError::Unreachable, text))
-            }
-            Some(Ok(storage)) if storage.needs_login && !requester.logged_in => {
-                Err((PullError::Denied, format!("failed to resolve reference \"{name}\": pull {NO_CREDENTIALS}")))
-            }
-            Some(Ok(storage)) => {
-                let image = storage.find(reference).and_then(|id| self.distribution.images.get(id));
-                image.ok_or_else(|| self.failure(PullError::Missing, reference))
-            }
+        let storage = self.hosted_storage(reference, requester.host).map_err(PullFailure::Resolve)?;
+        if storage.needs_login && !requester.logged_in {
+            return Err(PullFailure::NoCredentials);
+        }
+        storage.find(reference).and_then(|id| self.distribution.images.get(id)).ok_or(PullFailure::Missing)
+    }
+
+    fn hosted_storage(&self, reference: &str, host: HostId) -> Result<&Storage, ConnectError> {
+        let domain = domain(reference);
+        match self.distribution.routes.iter().find(|(from, to, _)| *from == host && to == domain) {
+            Some((_, _, route)) => route.as_ref().map_err(Clone::clone),
+            None => Err(ConnectError::offline(domain, self.resolver())),
         }
     }
 }

@@ -164,7 +164,7 @@ impl fmt::Display for LoadError {
 }
 
 /// Formats a time as RFC 3339 without fractional seconds.
-fn rfc3339_seconds(time: Time) -> String {
+pub(super) fn rfc3339_seconds(time: Time) -> String {
     let nanos_per_second = Duration::from_secs(1).as_nanos();
     rfc3339(time.nanos().div_euclid(nanos_per_second) * nanos_per_second)
 }

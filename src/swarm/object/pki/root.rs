@@ -3,6 +3,7 @@
 //! A number represents the key pair; the digest, public key and PEM text are derived from it. The PEM has realistic
 //! fields and lengths, but its signature is random.
 
+use super::certificate::rfc3339_seconds;
 use super::der;
 use crate::engine::{Duration, Key, Seed, Time};
 use std::fmt;
@@ -47,6 +48,26 @@ pub struct RootCa {
     pub not_before: Time,
 }
 
+/// A root certificate is not valid at the wall-clock time `wall`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct RootError {
+    pub wall: Time,
+    /// The violated bound of the validity period.
+    pub bound: Time,
+}
+
+impl fmt::Display for RootError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid: current time {} is {} {}",
+            rfc3339_seconds(self.wall),
+            if self.wall > self.bound { "after" } else { "before" },
+            rfc3339_seconds(self.bound)
+        )
+    }
+}
+
 impl RootCa {
     /// Creates a root that is valid from five minutes before `wall`, rounded to the nearest minute.
     pub fn new(id: RootId, wall: Time) -> Self {
@@ -58,6 +79,12 @@ impl RootCa {
     /// End of the validity period.
     pub fn not_after(&self) -> Time {
         self.not_before + VALIDITY
+    }
+
+    /// Checks the validity period, as SwarmKit's `NewRootCA` does for a root that is read from disk or downloaded.
+    pub(crate) fn validate(&self, wall: Time) -> Result<(), RootError> {
+        let bound = wall.clamp(self.not_before, self.not_after());
+        if bound == wall { Ok(()) } else { Err(RootError { wall, bound }) }
     }
 
     /// The 32-byte digest used in join tokens. Derived from the ID rather than by hashing the certificate.

@@ -10,6 +10,7 @@ use crate::swarm::ca::{
 use crate::swarm::client::RequestId;
 use crate::swarm::dispatcher::CertificateUpdate;
 use crate::swarm::object::Role;
+use crate::swarm::object::pki::root::{RootCa, RootError};
 use crate::swarm::world::event::{Body, Event, TlsFailure};
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Env, Host};
@@ -37,11 +38,23 @@ impl Host {
         self.not_started == Some(NotStarted::Locked)
     }
 
-    /// Checks the lock and then the certificate on disk. Returns whether the swarm node can start, and records the
-    /// reason if not.
+    /// Checks a root certificate against this host's clock, as a node does first when it joins and when it starts.
+    pub(crate) fn check_root(&self, root: &RootCa, env: &Env) -> Result<(), RootError> {
+        if !env.rules.root_dates_are_checked {
+            return Ok(());
+        }
+        root.validate(self.wall(env.kernel.now()))
+    }
+
+    /// Checks the root certificate, the lock and then the node's certificate. Returns whether the swarm node can start, and
+    /// records the reason if not.
     pub fn may_start(&mut self, unlocked: bool, force_new_cluster: bool, env: &mut Env) -> bool {
         self.not_started = None;
         let (Some(credentials), true) = (&self.disk.credentials, self.disk.node.is_some()) else { return true };
+        if let Err(error) = self.check_root(&credentials.trust, env) {
+            self.fail_to_start(error.to_string().into(), env);
+            return false;
+        }
         if self.disk.raft.is_some() && credentials.keys.is_locked() && !unlocked {
             self.not_started = Some(NotStarted::Locked);
             env.record(TraceEvent::NotStarted { host: self.id, text: "the swarm is locked".into() });
@@ -49,13 +62,16 @@ impl Host {
             return false;
         }
         if let Err(error) = credentials.certificate.load(self.wall(env.kernel.now()), force_new_cluster) {
-            let text: Arc<str> = error.to_string().into();
-            env.record(TraceEvent::NotStarted { host: self.id, text: text.clone() });
-            self.not_started = Some(NotStarted::Failed(text));
-            self.serve(env);
+            self.fail_to_start(error.to_string().into(), env);
             return false;
         }
         true
+    }
+
+    fn fail_to_start(&mut self, text: Arc<str>, env: &mut Env) {
+        env.record(TraceEvent::NotStarted { host: self.id, text: text.clone() });
+        self.not_started = Some(NotStarted::Failed(text));
+        self.serve(env);
     }
 
     /// Stores a new node's credentials and starts certificate renewal.

@@ -3,8 +3,10 @@
 //! No `match` on [`PrivateFault`] has a wildcard arm, so the compiler lists the places that a new fault must change.
 
 use super::{Fault, FaultError};
+use crate::engine::Duration;
 use crate::i18n::Text;
 use crate::net::{HostId, Interface};
+use crate::swarm::daemon::image::Hosts;
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::{QueueOrder, Strategy};
 use crate::swarm::world::World;
@@ -19,6 +21,8 @@ pub(crate) enum PrivateFault {
     Interface(HostId, Interface),
     /// Fills a disk, including the space that the Raft log has preallocated.
     DiskExhausted(HostId),
+    /// Sets the time of a write on a full disk, which [`Fault::Disk`] would also clear.
+    FullDiskLatency(HostId, Duration),
     /// A host's own firewall closes or opens a port.
     Firewall {
         host: HostId,
@@ -66,6 +70,7 @@ impl PrivateFault {
         match self {
             Self::Interface(..) => "interface",
             Self::DiskExhausted(_) => "disk_exhausted",
+            Self::FullDiskLatency(..) => "disk",
             Self::Firewall { .. } => "firewall",
             Self::Policy(_) => "policy",
             Self::Rebalancer(_) => "rebalance",
@@ -79,7 +84,10 @@ impl PrivateFault {
             Self::Interface(_, new) if new.unplugged || new.unreachable_address().is_some() => FaultRole::Failure,
             Self::Interface(..) | Self::Firewall { is_closed: false, .. } => FaultRole::Repair,
             Self::Policy(_) | Self::Rebalancer(_) | Self::Queue(_) => FaultRole::Setting,
-            Self::DiskExhausted(_) | Self::Firewall { is_closed: true, .. } | Self::Outage => FaultRole::Failure,
+            Self::DiskExhausted(_)
+            | Self::FullDiskLatency(..)
+            | Self::Firewall { is_closed: true, .. }
+            | Self::Outage => FaultRole::Failure,
         }
     }
 }
@@ -107,6 +115,7 @@ impl World {
             AnyFault::Private(
                 PrivateFault::Interface(..)
                 | PrivateFault::DiskExhausted(_)
+                | PrivateFault::FullDiskLatency(..)
                 | PrivateFault::Firewall { .. }
                 | PrivateFault::Policy(_)
                 | PrivateFault::Rebalancer(_)
@@ -143,6 +152,18 @@ impl World {
             )
         });
         has_corrected_fault || self.env.net.depends_on_model()
+    }
+
+    /// Whether this run has had a registry that can fail, a wrong clock or a slowed full disk, which model 1.11 treated
+    /// differently.
+    pub(crate) fn differs_from_model_1_11(&self) -> bool {
+        let has_corrected_fault = self.env.injections().any(|(_, _, fault)| match fault {
+            AnyFault::Released(Fault::Registry { .. } | Fault::ClockJump { .. } | Fault::ClockDrift { .. })
+            | AnyFault::Private(PrivateFault::FullDiskLatency(..)) => true,
+            AnyFault::Released(Fault::Image { behaviour, .. }) => behaviour.reachable_from != Hosts::All,
+            _ => false,
+        });
+        has_corrected_fault || !self.env.registry.distribution.hosted.is_empty()
     }
 
     fn record_and_apply(&mut self, fault: AnyFault, text: &str) {
@@ -188,7 +209,8 @@ impl World {
             PrivateFault::DiskExhausted(host) => Some(Fault::DiskFull(*host)),
             &PrivateFault::Firewall { host, port, is_closed: true } => Some(Fault::Block { host, port }),
             &PrivateFault::Firewall { host, port, is_closed: false } => Some(Fault::UnblockPort { host, port }),
-            PrivateFault::Outage => None,
+            // Readers of the public trace would take `Fault::Disk` for the repair of the full disk.
+            PrivateFault::FullDiskLatency(..) | PrivateFault::Outage => None,
         }
     }
 
@@ -202,6 +224,10 @@ impl World {
                 let (host, env) = self.host_mut(host);
                 host.fill_disk(env);
                 host.log_exhausted = true;
+            }
+            PrivateFault::FullDiskLatency(host, latency) => {
+                let (host, env) = self.host_mut(host);
+                host.set_disk_latency(latency, env);
             }
             PrivateFault::Firewall { host, port, is_closed } => self.env.net.set_firewall(host, port, is_closed),
             PrivateFault::Policy(strategy) => self.set_strategy(strategy),

@@ -91,6 +91,33 @@ fn attempts_of_95e1152_keep_their_grades_only_with_the_rules_of_their_model() {
 
 #[test]
 #[ignore = "slow"]
+fn attempts_of_34df059_keep_their_grades_only_with_the_rules_of_their_model() {
+    assert_grades_need_rules("34df059", "1.11");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_lab_keeps_what_model_1_11_let_it_make_and_goes_on_with_the_current_rules() {
+    let sandbox = attempts("34df059", "labs");
+    let labs = [
+        ("pull", "docker image inspect redis", "docker pull nginx"),
+        (
+            "volume",
+            "ssh w1 docker volume inspect data",
+            "disk w1 full; disk w1 slow=1s; ssh w1 docker volume create new",
+        ),
+    ];
+    for (name, old, new) in labs {
+        let typed = format!("{old} > /dev/null; echo old=$?\n{new}; echo new=$?\nsave {name}.rec\n");
+        for file in [format!("lab-{name}.rec"), format!("{name}.rec")] {
+            let output = sandbox.run(&format!("play {file} --plain"), &typed).stdout;
+            assert!(output.contains("old=0") && output.contains("new=1") && !output.contains("new=0"), "{output}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_lab_keeps_what_it_made_on_a_full_disk_and_goes_on_with_the_current_rules() {
     let sandbox = attempts("95e1152", "labs");
     for kind in ["volume", "container"] {
