@@ -23,6 +23,9 @@ MASKS = [
         (AGE, "<age>"),
         (r"(?<=\d):(?:3[2-9]|[45]\d|60)\d{3}\b", ":<port>"),
         (r"\\_", ""),
+        # The dates in errors about certificates.
+        (r"(?<=current time )\S+ is (before|after) \S+", r"<time> is \1 <time>"),
+        (r"(not valid (?:before|after)) .* UTC(?=: x509)", r"\1 <time>"),
         # These depend on the recording machine's storage driver, and on its version of containerd.
         (r"/var/lib/docker/(?:overlay2/<id>/merged|rootfs/overlayfs/<id>)", "<rootfs>"),
         (r": unknown(?=:|\"?\s*$)", ""),

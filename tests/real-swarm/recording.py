@@ -8,6 +8,7 @@ from typing import Any
 
 from script import (
     FAULT,
+    HOST,
     HOST_NAME,
     Assign,
     Command,
@@ -20,6 +21,14 @@ from script import (
     read_text,
 )
 from traffic import Failures, parse_results
+
+# The events of `registries/`, which record.py cannot cause.
+REPLAYED_FAULT = re.compile(
+    rf"registry (?:down (?:refused|429|503|silent|offline)|up|slow=\d{{1,3}}s)"
+    rf"|clock {HOST} (?:ok|[+-]\d{{1,4}}[hm])|stop {HOST}"
+)
+# Starts a command that only provides an image which somebody else has published. The lab has such images already.
+PUBLISH = ": publish;"
 
 
 @dataclass(frozen=True)
@@ -73,11 +82,12 @@ def field(entry: dict[str, Any], key: str, kind: type, default: object = None) -
 
 
 def parse_step(entry: dict[str, Any], hosts: list[str]) -> Command | Fault | Assign | Loop | None:
-    """Returns None for a note that only the recorder needed."""
+    """Returns None for a note or a command that only the recorder needed."""
     kind = field(entry, "type", str)
     if kind == "event":
         text = field(entry, "text", str)
-        if not FAULT.fullmatch(text) or not set(HOST_NAME.findall(text)) <= set(hosts):
+        is_known = FAULT.fullmatch(text) or REPLAYED_FAULT.fullmatch(text)
+        if not is_known or not set(HOST_NAME.findall(text)) <= set(hosts):
             raise ValueError(f"{text!r} is not a fault of these hosts")
         return Fault(text)
     if kind == "load":
@@ -90,6 +100,8 @@ def parse_step(entry: dict[str, Any], hosts: list[str]) -> Command | Fault | Ass
     host, line = field(entry, "node", str), field(entry, "cmd", str)
     if host not in hosts:
         raise ValueError(f"there is no host {host!r}")
+    if line.startswith(PUBLISH):
+        return None
     if kind == "cmd":
         return Command(host, line, counted=not field(entry, "setup", bool, False))
     if kind != "note" or not re.fullmatch(r"[A-Z]\w*", field(entry, "set", str)):

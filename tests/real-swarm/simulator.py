@@ -74,6 +74,8 @@ class Simulator:
         self.roles = {name: name for name in host_names(managers, workers)}
         self.addresses: dict[str, str] = {}
         self.epoch_ms = self.now_ms = 0
+        # When each clock was set, on which host, and how far ahead it has been since.
+        self.clock_changes: list[tuple[int, str, int]] = []
         # The loops that are running, by their job numbers.
         self.jobs: dict[str, LoopRun] = {}
 
@@ -101,15 +103,28 @@ class Simulator:
 
     def send(self, line: str) -> Answer:
         assert self.process.stdin and self.process.stdout
-        self.process.stdin.write(f"{line}\necho @@end $? $(date +%s%N)\n")
+        self.process.stdin.write(f"{line}\necho @@end $? $(date +%s%N) $HOSTNAME\n")
         self.process.stdin.flush()
         text = ""
         for output in self.process.stdout:
-            if end := re.fullmatch(r"(.*)@@end (\d+) (\d+)\n", output):
-                started, self.now_ms = self.now_ms, int(end[3]) // 1_000_000 - self.epoch_ms
+            if end := re.fullmatch(r"(.*)@@end (\d+) (\d+) (\S*)\n", output):
+                wall_ms = int(end[3]) // 1_000_000
+                started, self.now_ms = self.now_ms, wall_ms - self.clock_offset_ms(end[4]) - self.epoch_ms
                 return Answer(int(end[2]), self.take_reports(text + end[1]), self.now_ms - started, self.take_stderr())
             text += output
         raise SimulatorError(f"swarmlab ended at `{line}`: {(text + self.take_stderr()).strip()}")
+
+    def clock_offset_ms(self, host: str) -> int:
+        return {name: offset for _, name, offset in self.clock_changes}.get(host, 0)
+
+    def set_clock(self, host: str, setting: str) -> None:
+        """A recorded offset counts from the true time, whereas swarmlab's offsets add up."""
+        if setting == "ok":
+            offset_ms, line = 0, f"clock {host} ok"
+        else:
+            offset_ms, line = int(setting[:-1]) * UNITS_MS[setting[-1]], f"clock {host} ok; clock {host} {setting}"
+        self.clock_changes.append((self.now_ms, host, offset_ms))
+        self.must(line)
 
     def must(self, line: str) -> str:
         answer = self.send(line)
@@ -137,6 +152,7 @@ class Simulator:
 
     def branch_at(self, time_ms: int) -> None:
         """Goes back to an earlier moment of this run."""
+        self.clock_changes = [change for change in self.clock_changes if change[0] <= time_ms]
         self.must(f"seek {time_ms}ms")
         self.send("fork")
 
@@ -185,5 +201,10 @@ class Simulator:
             case ["boot", host]:
                 self.must(f"boot {host}")
                 self.send(f"on {host}; timeout 120 bash -c 'until docker version; do sleep 0.3; done'")
+            case ["clock", host, setting]:
+                self.set_clock(host, setting)
+            case ["registry", "down", _]:
+                # The lab has one kind of outage for a registry outside the cluster.
+                self.must("registry down")
             case words:
                 self.must(" ".join(words).replace("/", "|"))
