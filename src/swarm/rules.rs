@@ -63,8 +63,6 @@ pub(crate) struct Rules {
     pub health_outlives_daemon: bool,
     /// A network that cannot be allocated is not found by `network inspect`, and neither are others by name.
     pub unallocated_networks_fail_inspect: bool,
-    /// A service whose release has failed keeps that state when it is scaled.
-    pub scaling_keeps_failed_release: bool,
     /// A condition knows which services exist while there is no leader.
     pub services_outlast_leader: bool,
     /// `answer` follows a request to its response, and only a successful request ends an outage. A server that does not
@@ -159,6 +157,8 @@ pub(crate) struct Rules {
     pub root_dates_are_checked: bool,
     /// `disk HOST slow=` leaves a full disk full.
     pub slow_disks_stay_full: bool,
+    /// A service whose release has failed keeps that state when it is scaled.
+    pub scaling_keeps_failed_release: bool,
 }
 
 impl Default for Rules {
@@ -196,7 +196,6 @@ impl Rules {
         attachments_are_tasks: true,
         health_outlives_daemon: true,
         unallocated_networks_fail_inspect: true,
-        scaling_keeps_failed_release: true,
         services_outlast_leader: true,
         requests_decide_serving: true,
         why_has_one_answer: true,
@@ -242,6 +241,7 @@ impl Rules {
         pulls_follow_docker: true,
         root_dates_are_checked: true,
         slow_disks_stay_full: true,
+        scaling_keeps_failed_release: true,
     };
 
     const MODEL_1_11: Self = Self::CURRENT.before_model_1_12();
@@ -249,7 +249,6 @@ impl Rules {
     pub(crate) const MODEL_1_10: Self = Self {
         raft_log_is_preallocated: false,
         full_disks_refuse_clients: false,
-        scaling_keeps_failed_release: false,
         slow_disks_delay_containers: false,
         timeouts_include_round_trip: false,
         agents_dial_early: false,
@@ -346,7 +345,13 @@ impl Rules {
 
     /// These rules without the corrections of model 1.12.
     pub(crate) const fn before_model_1_12(self) -> Self {
-        Self { pulls_follow_docker: false, root_dates_are_checked: false, slow_disks_stay_full: false, ..self }
+        Self {
+            pulls_follow_docker: false,
+            root_dates_are_checked: false,
+            slow_disks_stay_full: false,
+            scaling_keeps_failed_release: false,
+            ..self
+        }
     }
 
     /// The rules of a model version. An unknown version gets the current rules.

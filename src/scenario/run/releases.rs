@@ -45,11 +45,30 @@ pub(crate) struct MissedRelease {
     has_faulty_image: bool,
     /// Some replicas ran it, and none had failed.
     is_progressing: bool,
-    is_removed: bool,
+    /// Why it was given no more time, if it was under way.
+    cutoff: Cutoff,
+}
+
+/// What ends the time in which an update can arrive.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Cutoff {
+    EndOfRun,
+    Removal,
+    ScaledToZero,
+}
+
+impl Cutoff {
+    fn clause(self) -> &'static str {
+        match self {
+            Self::EndOfRun => "when the run ended",
+            Self::Removal => "when the service was removed",
+            Self::ScaledToZero => "when the service was scaled to 0",
+        }
+    }
 }
 
 impl MissedRelease {
-    fn new(world: &World, store: &State, update: &Update) -> Self {
+    fn new(world: &World, store: &State, update: &Update, cutoff: Cutoff) -> Self {
         let release = update.release(store);
         let container = release.failed_container(world);
         let output = container.and_then(|container| probe_output(container).or_else(|| last_error(container)));
@@ -65,7 +84,7 @@ impl MissedRelease {
             other_services: others.map(|other| other.spec.clone()).collect(),
             has_faulty_image: has_faulty_image(world, update),
             is_progressing: release.failed_task(world).is_none() && release.has_running_task(),
-            is_removed: update.is_removed,
+            cutoff,
         }
     }
 
@@ -85,8 +104,9 @@ impl MissedRelease {
         let outcome = match self.state {
             ReleaseState::RolledBack => format!("Swarm rolled back {release}"),
             ReleaseState::Paused => format!("Swarm paused {release}"),
-            _ if self.is_removed => format!("{release} had not arrived when the service was removed"),
-            ReleaseState::Arrived | ReleaseState::UnderWay => format!("{release} had not arrived when the run ended"),
+            ReleaseState::Arrived | ReleaseState::UnderWay => {
+                format!("{release} had not arrived {}", self.cutoff.clause())
+            }
         };
         match &self.error {
             Some(error) => format!("{outcome}, because {error}"),

@@ -298,12 +298,15 @@ fn a_fault_excuses_a_release_that_arrives_without_it() {
                 "{update}; wait until tasks.exists(t, t.image_name == 'nginx:1.27' && t.state == 'running'); crash web.1"
             ),
         ),
+        step("1m", &format!("{to_label}; wait 1m; docker service scale web=0; {label}; docker service scale -d web=1")),
         step("1m", &format!("kill w1; {update}; wait 2m; docker service rm web")),
     ];
     let unexcused = [
         step("0s", &format!("docker node update --availability drain w1; wait 1m; kill w2; {update}")),
         step("0s", &format!("link w1 down; wait 1m; kill w2; {update}")),
         step("1m", &format!("kill w1; {to_label}")),
+        step("1m", &format!("{to_label}; wait 1m; docker service scale -d web=2")),
+        step("1m", &format!("{to_label}; wait 1m; docker service scale web=0; docker service rm web")),
         // Without the fault, the release is never made.
         step("1m", &format!("kill w1; wait 30s; docker node ls | grep -q Down && {update}")),
         // Neither does the rerun have the time to deliver it.

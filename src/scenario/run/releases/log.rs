@@ -1,9 +1,9 @@
 //! Follows the updates of a run, because the store keeps only the last one of each service that still exists.
 
-use super::MissedRelease;
+use super::{Cutoff, MissedRelease};
 use crate::engine::Time;
 use crate::observe::release::{Release, ReleaseState};
-use crate::swarm::object::{Id, Service, ServiceKey, ServiceSpec};
+use crate::swarm::object::{Id, Mode, Service, ServiceKey, ServiceSpec};
 use crate::swarm::store::{ReleaseRecord, Releases, State};
 use crate::swarm::world::World;
 use std::collections::{BTreeMap, BTreeSet};
@@ -55,13 +55,33 @@ impl Update {
         if record.requested_at == self.record.requested_at {
             return true;
         }
-        self.missed.is_none() && has_same_tasks(&self.record.spec, &record.spec) && self.is_unfinished(store)
+        self.record.failure.is_none()
+            && has_same_tasks(&self.record.spec, &record.spec)
+            && (self.is_unfinished(store) || self.is_suspended())
+    }
+
+    /// Whether it was cut short by a scaling to 0, after which it only seems to have arrived.
+    fn is_suspended(&self) -> bool {
+        self.missed.is_some() && is_empty(&self.service.spec)
+    }
+
+    /// Takes over the newest record that is about this update.
+    fn follow(&mut self, world: &World, store: &State, service: &Arc<Service>, record: &Arc<ReleaseRecord>) {
+        let is_emptied = is_empty(&service.spec) && !is_empty(&self.service.spec);
+        if is_emptied && self.missed.is_none() && record.requested_at != self.record.requested_at {
+            self.missed = Some(MissedRelease::new(world, store, self, Cutoff::ScaledToZero));
+        }
+        self.service = service.clone();
+        self.record = record.clone();
+        if record.failure.is_some() && !self.missed.as_ref().is_some_and(|missed| missed.state.has_failed()) {
+            self.missed = Some(MissedRelease::new(world, store, self, Cutoff::EndOfRun));
+        }
     }
 
     fn end(&mut self, world: &World, store: &State) {
         let release = self.release(store);
         let is_unmonitored = release.rollout().is_running() && world.swarm_leader().is_none();
-        self.delivery = if release.state().has_failed() || self.is_unfinished(store) {
+        self.delivery = if release.state().has_failed() || self.is_unfinished(store) || self.is_suspended() {
             Delivery::Incomplete
         } else if self.has_new_tasks() && (is_unmonitored || has_crash_loop(release)) {
             Delivery::Doubtful
@@ -72,16 +92,21 @@ impl Update {
     }
 
     /// Ends it when no later update can take its place.
-    fn end_for_good(&mut self, world: &World, store: &State) {
+    fn end_for_good(&mut self, world: &World, store: &State, cutoff: Cutoff) {
+        self.is_removed = cutoff == Cutoff::Removal;
         self.end(world, store);
         if self.delivery == Delivery::Incomplete && self.missed.is_none() {
-            self.missed = Some(MissedRelease::new(world, store, self));
+            self.missed = Some(MissedRelease::new(world, store, self, cutoff));
         }
     }
 }
 
 fn has_same_tasks(a: &ServiceSpec, b: &ServiceSpec) -> bool {
     a.task.api == b.task.api && a.task.ports == b.task.ports
+}
+
+fn is_empty(spec: &ServiceSpec) -> bool {
+    spec.mode == Mode::Replicated { replicas: 0 }
 }
 
 fn has_crash_loop(release: Release<'_>) -> bool {
@@ -126,8 +151,7 @@ impl ReleaseLog {
             {
                 self.services.remove(&key);
                 if let Some(index) = followed.last_update {
-                    self.updates[index].is_removed = true;
-                    self.updates[index].end_for_good(world, store);
+                    self.updates[index].end_for_good(world, store, Cutoff::Removal);
                 }
             }
             if let Some((service, record)) = service.zip(store.release_record(key)) {
@@ -162,20 +186,14 @@ impl ReleaseLog {
             }
         };
         followed.last_update = Some(index);
-        let update = &mut self.updates[index];
-        update.service = service.clone();
-        update.record = record.clone();
-        update.is_removed = false;
-        if record.failure.is_some() && update.missed.is_none() {
-            update.missed = Some(MissedRelease::new(world, store, update));
-        }
+        self.updates[index].follow(world, store, service, record);
     }
 
     pub(in crate::scenario::run) fn finish(&mut self, world: &World) -> Vec<Update> {
         self.read(world);
         if let Some(store) = world.last_committed() {
             for index in self.services.values().filter_map(|followed| followed.last_update) {
-                self.updates[index].end_for_good(world, store);
+                self.updates[index].end_for_good(world, store, Cutoff::EndOfRun);
             }
         }
         std::mem::take(&mut self.updates)
