@@ -216,6 +216,15 @@ enum State {
     Ended,
 }
 
+/// What an attached command waits for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Awaited {
+    /// The service with this name or ID has to converge.
+    Service(String),
+    /// The nodes have to stop a stack's tasks, or renew their certificates.
+    Nodes,
+}
+
 /// Progress tracking that follows the body of an attached command.
 #[derive(Clone, Debug)]
 struct ProgressState {
@@ -422,6 +431,18 @@ impl Client {
             "stats" => self.invocation.as_ref().is_some_and(|invocation| !invocation.flags.is_set("no-stream")),
             _ => false,
         }
+    }
+
+    /// What the command has yet to see, in order. A service that has converged is only being monitored.
+    pub(crate) fn awaited(&self) -> Vec<Awaited> {
+        let State::Progress(progress) = &self.state else { return Vec::new() };
+        let waits = [&progress.wait].into_iter().chain(&progress.rest);
+        let open = waits.skip(usize::from(progress.poller.has_converged()));
+        open.map(|wait| match wait {
+            Wait::Service { service, .. } => Awaited::Service(service.clone()),
+            Wait::Stack { .. } | Wait::Rotation { .. } => Awaited::Nodes,
+        })
+        .collect()
     }
 
     /// Whether the process has ended.

@@ -40,7 +40,8 @@ impl Locale {
 
     /// The wording of release 0.1.0. It is never displayed: scenarios and lessons that match on it keep their verdicts.
     pub(crate) const LEGACY: Self = Self("en-legacy");
-    pub(crate) const LAST_RELEASE: Self = Self::of_release("en-71a8730");
+    pub(crate) const LAST_RELEASE: Self = Self::of_release("en-34df059");
+    pub(crate) const BEFORE_LAST_RELEASE: Self = Self::of_release("en-71a8730");
 
     /// A catalogue `en-RELEASE`, with the messages that were reworded since that release.
     pub(crate) const fn of_release(code: &'static str) -> Self {
@@ -69,14 +70,16 @@ impl Locale {
         t!(language_name).render(self)
     }
 
-    /// The catalogue that supplies the messages which this one lacks. What was reworded after the last release had its
+    /// The catalogue that supplies the messages which this one lacks. What was reworded after a release had its
     /// earlier wording in the releases before it too.
     fn fallback(self) -> Option<Self> {
-        if self == Self::ENGLISH {
-            return None;
+        match self {
+            Self::ENGLISH => None,
+            Self::LAST_RELEASE => Some(Self::ENGLISH),
+            Self::BEFORE_LAST_RELEASE => Some(Self::LAST_RELEASE),
+            _ if self.0.starts_with("en-") => Some(Self::BEFORE_LAST_RELEASE),
+            _ => Some(Self::ENGLISH),
         }
-        let is_older = self.0.starts_with("en-") && self != Self::LAST_RELEASE;
-        Some(if is_older { Self::LAST_RELEASE } else { Self::ENGLISH })
     }
 
     /// Parses the catalogue on first use.

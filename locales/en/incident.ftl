@@ -49,8 +49,8 @@ incident_node = { $name } is not a Ready, Active node of the swarm.
 incident_stale_node = `docker node ls` still has an old entry for { $name }. Remove it by its ID with `docker node rm`.
 incident_replicas = `{ $name }` is not running all its replicas, or its update does not finish.
 incident_unstable = The service does not stay up: its containers keep stopping.
-incident_undone_by_deployment = The next deployment would undo the repair, so correct the stack file. Tried on a copy with `{ $command }`: { $result }
-incident_undone_by_new_tasks = The repair relies on the containers that are running now. Tried on a copy, with all tasks replaced: { $result }
+incident_undone_by_deployment = The next deployment would undo the repair, so correct the stack file. Tried on a copy of the cluster with `{ $command }`: { $result }
+incident_undone_by_new_tasks = The repair relies on the containers that are running now. Tried on a copy of the cluster, with all tasks replaced: { $result }
 incident_trial_error = The command failed: { $error }
 
 ## The diagnosis

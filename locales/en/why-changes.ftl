@@ -11,6 +11,18 @@ change_spec = The problem began when { $deploy ->
    *[false] an update
 } changed { $service }{ $settings }.
 change_scale = { $service } was scaled from { $from } to { $to }, and scaling it back ends the problem.
+change_under_way = { $release } is under way.
+change_failing = { $release } is failing.
+change_paused = { $release } is paused.
+change_rolled_back = { $release } failed and was rolled back.
+change_fails_on_copy = { $release } is under way, but failed on a copy of the lab.
+change_release = { $rollback ->
+    [true] The rollback
+   *[false] The update
+} of { $service }
+change_release_to = { $release } to { $image }
+change_several_under_way = Updates of { $services } are under way.
+change_more_failed = New tasks of { $services } have failed too.
 cause_service_removed = The service { $service } was removed, but clients still need it.
 cause_peer_removed = The service { $name } was removed. swarmlab guesses that { $service } needs it, because its variable { $variable } names it.
 next_create_again = Swarm cannot undo a removal. If it was a mistake, create the service again, or deploy its stack.

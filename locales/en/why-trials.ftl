@@ -1,12 +1,12 @@
 # What `why` has seen on copies of the lab.
 
-trial_serving = Tried on a copy: { $again ->
+trial_serving = Tried on a copy of the lab: { $again ->
     [true] serving again
    *[false] serving
 } within { $time }.
 # $parts: for the wording of earlier releases
 # $time: likewise
-trial_recovered = Tried on a copy: { $readings }.
+trial_recovered = Tried on a copy of the lab: { $readings }.
 trial_answers = { $what } succeeded within { $time }
 trial_writes = writes
 trial_all_requests = requests
@@ -16,9 +16,10 @@ trial_replicas = { $services } ran { $running } of { $desired } { $desired ->
    *[other] replicas
 } within { $time }
 trial_both = { $first }, and { $second }
-trial_found_later = On a copy, this came up after the first repair.
+trial_found_later = On a copy of the lab, this came up after the first repair.
 trial_left = Not repaired: { $parts }.
-trial_gain = Tried on a copy: { $gain } within { $time }.
+trial_strands_data = on a copy of the lab, this left { $parts } behind on another node.
+trial_gain = Tried on a copy of the lab: { $gain } within { $time }.
 trial_managers = { $reachable } of { $total } managers reachable
 trial_nodes_ready = { $nodes } { $count ->
     [one] was
@@ -27,19 +28,19 @@ trial_nodes_ready = { $nodes } { $count ->
 trial_election = An election interrupted the control plane.
 # $parts: for the wording of earlier releases
 # $time: likewise
-trial_recovers_alone = On a copy that was left alone, { $readings }.
-trial_settles_alone = On a copy that was left alone, the change was complete within { $time }.
-trial_still_changing = On a copy that was left alone, the change was still under way after { $time }.
-trial_alone_fails = On a copy that was left alone, { $parts } had not recovered after { $time }.
+trial_recovers_alone = On a copy of the lab that was left alone, { $readings }.
+trial_settles_alone = On a copy of the lab that was left alone, the change was complete within { $time }.
+trial_still_changing = On a copy of the lab that was left alone, the change was still under way after { $time }.
+trial_alone_fails = On a copy of the lab that was left alone, { $parts } had not recovered after { $time }.
 trial_nothing_worked = { $count ->
-    [one] One repair was tried on a copy, and was not enough.
-   *[other] { $count } repairs were tried on copies, and none was enough.
+    [one] One repair was tried on a copy of the lab, and was not enough.
+   *[other] { $count } repairs were tried on copies of the lab, and none was enough.
 }
-trial_worse = `{ $command }` is not advised: on a copy, it made things worse for { $parts }.
-trial_failed = `{ $command }` is not advised, because it failed on a copy: { $error }
-trial_without_traffic = On a copy without the traffic, the command did no harm. Its effect on the overload was not tried.
-trial_needs_input = Not tried on a copy, because the command asks for input.
-trial_not_tried = Not tried on a copy: the budget of events ran out.
+trial_worse = `{ $command }` is not advised: on a copy of the lab, it made things worse for { $parts }.
+trial_failed = `{ $command }` is not advised, because it failed on a copy of the lab: { $error }
+trial_without_traffic = On a copy of the lab without the traffic, the command did no harm. Its effect on the overload was not tried.
+trial_needs_input = Not tried on a copy of the lab, because the command asks for input.
+trial_not_tried = Not tried on a copy of the lab: the budget of events ran out.
 trial_out_of_budget = The budget of events ran out before every repair was tried.
 trial_control_plane = the control plane
 trial_flapping_link = the flapping link

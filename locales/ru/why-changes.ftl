@@ -9,6 +9,18 @@ change_spec = Проблема началась { $deploy ->
    *[false] с обновления
 } { $service }{ $settings }.
 change_scale = Число реплик { $service } изменили с { $from } на { $to }, и возврат прежнего числа устраняет проблему.
+change_under_way = { $release } ещё идёт.
+change_failing = { $release } даёт сбой.
+change_paused = { $release } на паузе.
+change_rolled_back = { $release } не удалось, и Swarm его откатил.
+change_fails_on_copy = { $release } ещё идёт, но на копии лаборатории даёт сбой.
+change_release = { $rollback ->
+    [true] Откат
+   *[false] Обновление
+} { $service }
+change_release_to = { $release } до { $image }
+change_several_under_way = Идут обновления { $services }.
+change_more_failed = Новые задачи { $services } тоже дали сбой.
 cause_service_removed = Сервис { $service } удалён, но клиенты всё ещё обращаются к нему.
 cause_peer_removed = Сервис { $name } удалён. swarmlab предполагает, что он нужен { $service }: на него указывает переменная { $variable }.
 next_create_again = Swarm не может отменить удаление. Если это ошибка, создайте сервис заново или разверните его стек.

@@ -11,8 +11,9 @@ use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 
 /// Newest first.
-const EARLIER: [Locale; 5] = [
+const EARLIER: [Locale; 6] = [
     Locale::LAST_RELEASE,
+    Locale::BEFORE_LAST_RELEASE,
     Locale::of_release("en-2a8c478"),
     Locale::of_release("en-f45fd38"),
     Locale::of_release("en-dde44de"),

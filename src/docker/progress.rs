@@ -81,6 +81,11 @@ impl ProgressPoller {
         !self.asleep
     }
 
+    /// Whether the last poll found its service converged.
+    pub(super) fn has_converged(&self) -> bool {
+        matches!(&self.subject, Subject::Service(progress) if progress.converged)
+    }
+
     /// Handles Ctrl-C and returns the text to print. The command then exits with status 0.
     pub fn interrupt(&mut self) -> String {
         let hint = match &self.subject {

@@ -37,6 +37,8 @@ pub struct CompletedCommand {
     /// The terminal's working directory.
     pub(super) dir: String,
     pub(super) started: Time,
+    /// What a docker client still waited for when it was interrupted.
+    pub(super) awaited: Vec<docker::Awaited>,
     /// The messages that `text` was rendered from.
     messages: Vec<Arc<Text>>,
     /// Set in a lesson that matches parsed commands.

@@ -138,7 +138,7 @@ impl Session {
     pub(super) fn ask<T>(&self, here: HostId, answer: impl FnOnce(&Question<'_>) -> T) -> T {
         let focus = self.excerpt_focus.as_deref().unwrap_or(&EVERYTHING);
         let mut commands: Vec<Command<'_>> = self.done_since(0).iter().filter_map(|each| self.summary(each)).collect();
-        commands.retain(|command| !command.failed || focus.covers(command.started));
+        commands.retain(|command| (!command.failed && command.awaited.is_empty()) || focus.covers(command.started));
         work::charge(work::DIAGNOSIS + commands.len() as u64);
         // Only a rerun asks without a trace, and nobody reads its answers.
         let shows_repair = self.world.env.trace.is_on() && !self.is_in_challenge();
@@ -159,6 +159,7 @@ impl Session {
             output: &command.text,
             changed: command.changed,
             started: command.started,
+            awaited: &command.awaited,
         })
     }
 

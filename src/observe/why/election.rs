@@ -11,9 +11,35 @@ use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
 use crate::observe::WorldView;
+use crate::raft::Role;
 use crate::swarm::manager::Manager;
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{Host, World};
 use std::collections::BTreeSet;
+
+/// The members that are leaders in Raft, with their terms, the oldest first. The newest may not have taken over yet.
+fn leaders(world: &World) -> Vec<(u64, &Host)> {
+    let nodes = world.raft_members().into_iter().filter_map(|member| Some((&member.manager()?.raft, member.host)));
+    let leading = nodes.filter(|(raft, _)| raft.role() == Role::Leader);
+    let mut leaders = Vec::from_iter(leading.map(|(raft, host)| (raft.term(), host)));
+    leaders.sort_by_key(|(term, _)| *term);
+    leaders
+}
+
+/// Names the leaders with their terms, if an old one has not noticed its successor.
+pub(super) fn several_leaders(world: &World) -> Option<Text> {
+    let all = leaders(world);
+    let [_, .., (_, newest)] = all[..] else { return None };
+    let each = Vec::from_iter(all.iter().map(|(term, host)| t!(leader_in_term, node = host.name, term)));
+    Some(t!(cause_several_leaders, leaders = Text::list(&each), node = newest.name))
+}
+
+/// Names the winner of an election, until it has applied its log and started to manage the swarm.
+pub(super) fn taking_over(world: &World) -> Option<Text> {
+    let (term, host) = leaders(world).pop()?;
+    let has_taken_over = host.manager.as_ref().is_some_and(Manager::leads);
+    (!has_taken_over).then(|| t!(cause_taking_over, node = host.name, term))
+}
 
 impl History<'_> {
     /// Explains why there is no leader yet although a quorum is available, after failed elections or a recent repair.
@@ -21,6 +47,9 @@ impl History<'_> {
         let (end, quorum) = (self.records.len(), self.world.quorum());
         if !quorum.is_available() {
             return;
+        }
+        if let Some(winner) = taking_over(self.world) {
+            return out.note(winner);
         }
         if self.world.election_waits_for_tcp() {
             out.note(t!(cause_election_waits));

@@ -1,7 +1,8 @@
 //! Causes of elections, quorum loss and changes of Raft membership.
 
 use super::History;
-use super::explanation::Explanation;
+use super::election::{several_leaders, taking_over};
+use super::explanation::{Explanation, Line};
 use super::faults::{FaultTarget, between, towards};
 use super::subject::Subject;
 use crate::engine::{Duration, Time};
@@ -259,9 +260,14 @@ impl History<'_> {
     pub(super) fn explain_isolated_managers(&self, reported: &[usize], out: &mut Explanation) {
         let Some((leader, manager)) = WorldView(self.world).leader() else { return };
         let end = self.records.len();
+        let leaders = several_leaders(self.world);
+        let has_successor = leaders.is_some() && taking_over(self.world).is_some();
+        out.extend(leaders.map(Line::Note));
         for member in self.world.raft_members().into_iter().filter(|member| member.host.id != leader) {
             let (host, running) = (member.host, member.manager().filter(|_| member.is_up()));
-            let is_unaware = running.is_some_and(|peer| peer.raft.leader() != manager.raft.id());
+            // A manager in a newer term may already have voted for the successor.
+            let is_ahead = running.is_some_and(|peer| peer.raft.term() > manager.raft.term()) && has_successor;
+            let is_unaware = running.is_some_and(|peer| peer.raft.leader() != manager.raft.id()) && !is_ahead;
             let cut = self.active_fault(end, Time::MAX, &between(leader, host.id)).filter(|_| is_unaware);
             if let Some(cut) = cut {
                 let (peer, leader) = (&host.name, self.world.env.name(leader));

@@ -207,6 +207,7 @@ impl Session {
     /// Sends SIGINT to the terminal's process. Returns false if the docker client handles it, so that the line goes on.
     pub(super) fn interrupt_process(&mut self, id: TerminalId) -> bool {
         let now = self.world.now().nanos();
+        self.note_awaited(id);
         let Some(Process::Docker { client, machine, .. }) = &mut self.terminals[id.0].process else {
             self.kill_process(id, 130);
             return true;
@@ -217,7 +218,16 @@ impl Session {
         self.terminals[id.0].process.is_none() && self.terminals[id.0].status != 0
     }
 
+    /// Keeps what a docker client that is about to be stopped still waits for. Its exit status will not tell.
+    fn note_awaited(&mut self, id: TerminalId) {
+        let terminal = &mut self.terminals[id.0];
+        if let (Some(Process::Docker { machine, .. }), Some(command)) = (&terminal.process, &mut terminal.running) {
+            command.awaited = machine.awaited();
+        }
+    }
+
     pub(super) fn kill_process(&mut self, id: TerminalId, status: i32) {
+        self.note_awaited(id);
         match self.terminals[id.0].process.take() {
             Some(
                 Process::Sleep { client }

@@ -3,6 +3,7 @@
 //! `SWARMLAB_WHY_STATES=FIRST..LAST` sets the seeds.
 
 use super::classroom::{CAUSES, Cause, State, WEB};
+use super::combined::rows;
 use super::harness::WhyHarness;
 use super::outcomes::argument;
 use super::pattern::find;
@@ -231,7 +232,11 @@ fn no_claim_is_refuted_in_drawn_states() {
     let seeds = std::env::var_os("SWARMLAB_WHY_STATES").unwrap_or_else(|| usual.into());
     let (first, last) = seeds.to_str().and_then(|seeds| seeds.split_once("..")).expect("FIRST..LAST");
     let states = (first.parse().unwrap()..=last.parse().unwrap()).map(State::draw);
-    let failures = Vec::from_iter(states.filter_map(|state| check(&state).err()));
+    let results = Vec::from_iter(states.map(|state| check(&state)));
+    let mut lengths = Vec::from_iter(results.iter().flatten().map(|answer| rows(&answer.to_string())));
+    lengths.sort_unstable();
+    println!("{} answers, with a median of {:?} rows", lengths.len(), lengths.get(lengths.len() / 2));
+    let failures = Vec::from_iter(results.into_iter().filter_map(Result::err));
     assert!(failures.is_empty(), "{} states fail:\n{}", failures.len(), failures.join("\n"));
 }
 

@@ -5,6 +5,7 @@ mod assessment;
 mod chains;
 mod claims;
 mod classroom;
+mod combined;
 mod focus;
 mod harness;
 mod images;

@@ -351,3 +351,13 @@ output = [{{ step = 'ask', contains = '{phrase}' }}]"
         sandbox.ok("run old.toml", "");
     }
 }
+
+#[test]
+fn a_node_that_is_back_is_traced_to_its_repair() {
+    for (start, end) in [("kill w1", "boot w1"), ("pause w1", "resume w1"), ("partition w1", "heal")] {
+        let mut lab = WhyHarness::swarm(0, 1, 1);
+        lab.run(&format!("{start}; wait 1m; {end}; wait 2m"));
+        let answer = lab.session.diagnose("w1").unwrap();
+        assert!(repair(end).matches(&answer.facts()), "{answer}");
+    }
+}

@@ -16,6 +16,7 @@
 //! | `fix` | The command suggested for the last `?` repairs the cause: a minute later, its last rule is quiet. |
 //!
 //! Every `?` also runs the suggested command on a copy, which must lose nothing that a warning has not announced.
+//! A command that only looks must have a label.
 //!
 //! A `*` after the number of workers gives the last host a rare architecture and the engine label `disk=ssd`.
 //! A `%` there gives every link 1 % loss.
@@ -29,7 +30,9 @@ use crate::support::{compiled, full_run, root};
 use std::collections::BTreeSet;
 use swarmlab::engine::Duration;
 use swarmlab::i18n::Locale;
+use swarmlab::net::HostId;
 use swarmlab::observe::why::{Explanation, Fact};
+use swarmlab::session::{is_known_line, is_read_only_line};
 use swarmlab::swarm::world::WorldConfig;
 
 fn states(facts: &[Fact], rule: &str) -> bool {
@@ -42,6 +45,31 @@ fn suggestion(answer: &Explanation) -> String {
         return "true".to_owned();
     };
     next.arguments[0].1.clone()
+}
+
+/// Whether a suggested line neither changes anything nor waits.
+pub fn only_looks(line: &str) -> bool {
+    let remote = line.strip_prefix("ssh ").and_then(|rest| rest.split_once(' '));
+    let command = remote.map_or(line, |(_, command)| command).replace(['\'', '\\'], "");
+    let is_read_only = is_known_line(&command) && is_read_only_line(&command);
+    matches!(&*command, "ip addr" | "docker plugin ls") || (is_read_only && !command.starts_with("wait"))
+}
+
+/// A command that only looks must follow a label that says so, and one that repairs must not.
+fn check_labels(answer: &Explanation) -> Result<(), String> {
+    let text = answer.to_string();
+    let commands = answer.facts().into_iter().filter(|fact| fact.kind == "next");
+    for command in commands.map(|fact| fact.arguments[0].1.clone()) {
+        let before = text.split(&format!("\n    {command}\n")).next().unwrap_or_default();
+        let before = Vec::from_iter(before.split_whitespace()).join(" ");
+        let announces_query =
+            compiled(r"(To (see|review|list)|Show|List|Check that|or look at) [^.:]*:$").is_match(&before);
+        let is_repeated = before.ends_with("Run it on a manager:");
+        if announces_query != only_looks(&command) && !is_repeated {
+            return Err(format!("`{command}` has the wrong label:\n{text}"));
+        }
+    }
+    Ok(())
 }
 
 fn ask(lab: &WhyHarness, subject: &str) -> Result<Explanation, String> {
@@ -104,6 +132,7 @@ fn check_answer(lab: &WhyHarness, subject: &str, expected: &str) -> Result<Expla
     if first_paragraph(&overview).len() > 3 {
         return Err(format!("the assessment needs more than three lines:\n{overview}"));
     }
+    check_labels(&answer)?;
     check_safe(lab, &answer)?;
     run_suggestion(&mut lab.clone(), &answer)?;
     if lab.session.world().hosts().len() == 1 {
@@ -269,6 +298,10 @@ topics!(
     #[ignore = "slow"]
     updates,
     #[ignore = "slow"]
+    combined,
+    #[ignore = "slow"]
+    waiting,
+    #[ignore = "slow"]
     storage,
     #[ignore = "slow"]
     stacks,
@@ -348,6 +381,23 @@ fn a_service_that_was_never_created_is_an_error_with_its_cause() {
     let output = lab.run("why two");
     assert_eq!(lab.status(), 1);
     assert!(output.contains("Port 80 is already published by one"), "{output}");
+}
+
+#[test]
+fn ctrl_c_at_a_waiting_command_is_explained_although_it_exits_with_0() {
+    let mut lab = WhyHarness::swarm(0, 1, 0);
+    let terminal = lab.session.open(HostId(0), None);
+    lab.session
+        .type_lines(terminal, "docker service create -q --name once --restart-condition none alpine true")
+        .unwrap();
+    lab.pass(Duration::from_secs(30));
+    assert!(states(&ask(&lab, "-").unwrap().facts(), "assessment_no_fault"));
+    lab.session.interrupt(terminal);
+    assert_eq!(lab.session.terminal(terminal).status, 0);
+    for subject in ["-", "last"] {
+        let answer = ask(&lab, subject).unwrap();
+        assert!(states(&answer.facts(), "awaits_replica") && answer.to_string().contains("for once."), "{answer}");
+    }
 }
 
 #[test]

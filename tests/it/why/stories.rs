@@ -160,7 +160,7 @@ fn following_why_restores_every_node_and_client() {
 /// The rows that an answer takes at 80 columns, apart from its warnings.
 fn rows(text: &str) -> usize {
     let text = compiled(r"(?m)^  (Warning|Внимание): .*\n(    .*\n)*").replace_all(text, "").into_owned();
-    text.lines().map(|line| line.chars().count().div_ceil(80)).sum()
+    super::combined::rows(&text)
 }
 
 /// Names the sentences of an answer after the verdicts. Answers that differ only in their arguments have one form.

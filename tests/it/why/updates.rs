@@ -340,5 +340,5 @@ fn a_harmful_update_is_named_by_its_setting() {
     let answer = lab.run(
         "docker service create -q --name web nginx; docker service update -d --health-cmd false web; wait 1m; why",
     );
-    assert!(answer.contains("an update changed web (--health-cmd)."), "{answer}");
+    assert!(answer.contains("The update of web (--health-cmd) "), "{answer}");
 }

@@ -4,12 +4,14 @@ use super::assessment::{Assessment, Entry, Level};
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, argument, message_id, shortened, some_of};
 use super::harm::Part;
+use super::release::{self, Forecast};
 use super::repair::{self, Advised};
-use super::{caution, group, membership, plan, stack};
+use super::{caution, group, membership, plan, query, stack};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::faults::{ActiveFault, FaultId};
 use crate::observe::why::Explanation;
+use crate::observe::why::election::several_leaders;
 use crate::observe::why::explanation::Line;
 use crate::shell::quote;
 use std::collections::{BTreeMap, BTreeSet};
@@ -46,7 +48,7 @@ impl Answer<'_> {
         let Some(first) = findings.next() else {
             return three_parts(self.cx, from_events(lines).advise(t!(next_events)).run(full));
         };
-        let Advised { finding: mut first, mut others, .. } = self.tried(first);
+        let Advised { finding: mut first, mut others, forecast, .. } = self.tried(first);
         if let Some(Line::Note(status)) = lines.first() {
             first.evidence.insert(0, Line::Detail(status.clone()));
         }
@@ -55,7 +57,7 @@ impl Answer<'_> {
         }
         first.command = first.command.or(full);
         others.extend(findings.filter(|finding| finding.severity != Severity::Status));
-        let mut out = self.with_others(first, others);
+        let mut out = self.with_others(first, others, &forecast);
         if matches!(self.subject, "quorum" | "leader" | "last") {
             out.extend(super::partition::prompt_advice(self.cx).map(Line::Note));
         }
@@ -66,30 +68,28 @@ impl Answer<'_> {
     pub(super) fn with_path(&self, findings: Vec<Finding>, path: &Explanation) -> Explanation {
         let mut findings = findings.into_iter();
         let Some(first) = findings.next() else { return path.clone() };
-        let Advised { mut finding, mut others, .. } = self.tried(first);
+        let Advised { mut finding, mut others, forecast, .. } = self.tried(first);
         others.extend(findings);
         let quoted = path.to_string();
         finding.reversed.retain(|own| argument(own, "command").is_none_or(|line| !quoted.contains(&line.to_string())));
         let path = path.lines.iter().filter(|line| **line != Line::Blank).cloned().collect();
-        self.with_others(finding.lines([Line::Indented(path)]), others)
+        self.with_others(finding.lines([Line::Indented(path)]), others, &forecast)
     }
 
     /// The first finding and a list of the others. An answer about a problem or a failed check names the faults too.
-    fn with_others(&self, first: Finding, mut others: Vec<Finding>) -> Explanation {
+    fn with_others(&self, first: Finding, mut others: Vec<Finding>, forecast: &Forecast) -> Explanation {
         let mut causes = BTreeSet::from([first.cause.to_string()]);
         others.retain(|other| causes.insert(other.cause.to_string()));
-        let mut out = three_parts(self.cx, first.clone());
-        if is_problem(&first) || !self.cx.focus.subjects.is_empty() {
-            also_found(
-                self.cx,
-                &mut out,
-                &first,
-                others.iter().map(|it| (it.clone(), it.summary())).collect(),
-                MAX_OTHERS,
-            );
-        } else {
+        if !is_problem(&first) && self.cx.focus.subjects.is_empty() {
+            let mut out = three_parts(self.cx, first);
             list(&mut out, others.iter().map(Finding::summary).collect(), MAX_OTHERS);
+            return out;
         }
+        let listed = Vec::from_iter(others.iter().take(MAX_OTHERS));
+        let first = with_remarks(self.cx, (self.subject, first), &listed, forecast);
+        let mut out = three_parts(self.cx, first.clone());
+        let others = others.iter().map(|other| (other.clone(), other.summary())).collect();
+        also_found(self.cx, &mut out, &first, others, MAX_OTHERS);
         out
     }
 
@@ -111,6 +111,25 @@ impl Answer<'_> {
 
 fn is_problem(finding: &Finding) -> bool {
     finding.severity < Severity::Note || finding.level > Some(Level::Healthy)
+}
+
+/// Adds the rival leaders and the releases that have not arrived, unless a finding of the answer states them.
+pub(super) fn with_remarks(
+    cx: &Context<'_>,
+    (subject, mut finding): (&str, Finding),
+    listed: &[&Finding],
+    forecast: &Forecast,
+) -> Finding {
+    if let Some(leaders) = several_leaders(cx.world)
+        && !listed
+            .iter()
+            .copied()
+            .chain([&finding])
+            .any(|own| own.cause == leaders || own.lead.as_ref() == Some(&leaders))
+    {
+        finding.leaders = Some(leaders);
+    }
+    cx.with_known_state(|known| release::mention(known, (subject, finding), listed, forecast))
 }
 
 /// Starts an answer with a sentence.
@@ -159,30 +178,37 @@ pub(super) fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation
         finding.command = finding.command.as_deref().map(group::with_boots_merged);
     }
     let alternative = finding.alternative.take();
-    let mut out = arranged(finding, warnings.clone());
+    let mut out = arranged(cx, finding, warnings.clone());
     if let Some(Alternative { heading, advice, command }) = alternative {
         out.note(heading);
         let further = warnings_for(&command).into_iter().filter(|warning| !warnings.contains(warning));
         out.extend(further.map(|warning| Line::Detail(t!(answer_warning, warning))));
+        let label = command.as_deref().and_then(|command| query::label(cx, Some(&advice), command));
         out.detail(advice);
+        out.extend(label.map(Line::Detail));
         out.extend(command.map(Line::Command));
     }
     out
 }
 
-fn arranged(finding: Finding, warnings: Vec<Text>) -> Explanation {
+fn arranged(cx: &Context<'_>, finding: Finding, warnings: Vec<Text>) -> Explanation {
     let mut out = Explanation::default();
     out.extend(finding.change.clone().map(Line::Note));
     out.note(finding.summary());
+    out.extend(finding.leaders.into_iter().chain(finding.releases).map(Line::Note));
     if !finding.evidence.is_empty() || !finding.reversed.is_empty() {
         out.note(t!(answer_evidence));
         out.extend(finding.evidence);
         out.extend(finding.reversed.into_iter().map(Line::Detail));
     }
     out.note(t!(answer_next));
-    out.extend(warnings.into_iter().map(|warning| Line::Detail(t!(answer_warning, warning))));
+    out.extend(warnings.into_iter().chain(finding.warnings).map(|warning| Line::Detail(t!(answer_warning, warning))));
+    let command = finding.command.unwrap_or_else(|| "look".into());
+    let label = query::label(cx, finding.advice.as_ref(), &command);
     out.extend(finding.advice.map(Line::Detail));
-    out.extend([Line::Command(finding.command.unwrap_or_else(|| "look".into()))]);
+    out.extend(finding.example.map(|command| Line::Detail(t!(answer_example, command))));
+    out.extend(label.map(Line::Detail));
+    out.extend([Line::Command(command)]);
     if !finding.observations.is_empty() {
         out.note(Text::join(finding.observations, " "));
     }
@@ -255,27 +281,37 @@ fn first_chain(lines: &[Line]) -> impl Iterator<Item = &Line> + Clone {
     lines.iter().skip_while(move |line| !is_event(line)).take_while(is_event)
 }
 
-/// The command or fault at which the first chain ends. A repair does no harm, so the fault that it ended stands for it.
+/// The command, fault or repair at which the first chain ends.
 fn root(lines: &[Line]) -> Option<(Text, Time)> {
     let root = first_chain(lines).filter(|line| matches!(line, Line::Link { .. })).last();
     let Some(Line::Link { at, text }) = root else { return None };
     let event = argument(text, "event").filter(|_| message_id(text) == "why_because").unwrap_or(text);
-    if mentions(event, "why_repair") {
-        let cleared = first_chain(lines).filter_map(|line| match line {
-            Line::Aside { at, text } if message_id(text) == "why_cleared_fault" => argument(text, "command").zip(*at),
-            _ => None,
-        });
-        return cleared.last().map(|(command, at)| (with_short_command(&t!(why_fault, command)), at));
-    }
-    (*at >= Time::ZERO).then(|| (with_short_command(event), *at))
+    (*at >= Time::ZERO).then(|| (with_ended_fault(with_short_command(event), lines), *at))
 }
 
-/// Whether a text has a message at any depth.
-fn mentions(text: &Text, id: &str) -> bool {
+/// Adds to a repair the fault that it ended, unless the repair is the direct cause. A task that starts after `heal`
+/// had to be replaced because of the partition.
+fn with_ended_fault(event: Text, lines: &[Line]) -> Text {
+    if first_chain(lines).filter(|line| matches!(line, Line::Link { .. })).count() <= 2 {
+        return event;
+    }
+    let cleared = first_chain(lines).filter_map(|line| match line {
+        Line::Aside { text, .. } if message_id(text) == "why_cleared_fault" => argument(text, "command"),
+        _ => None,
+    });
+    match repair_command(&event).zip(cleared.last()) {
+        Some((repair, fault)) => t!(evidence_ended_fault, repair, fault = shortened(&fault.to_string(), MAX_COMMAND)),
+        None => event,
+    }
+}
+
+/// The command of the repair that a text reports, at any depth.
+fn repair_command(text: &Text) -> Option<&Text> {
     match text {
-        Text::Message(own, arguments) => *own == id || arguments.iter().any(|(_, value)| mentions(value, id)),
-        Text::Joined(parts, _) => parts.iter().any(|part| mentions(part, id)),
-        _ => false,
+        Text::Message("why_repair", _) => argument(text, "command"),
+        Text::Message(_, arguments) => arguments.iter().find_map(|(_, value)| repair_command(value)),
+        Text::Joined(parts, _) => parts.iter().find_map(repair_command),
+        _ => None,
     }
 }
 

@@ -318,6 +318,16 @@ impl Assessment {
             })
     }
 
+    /// The services that have an error of their own, which no fault explains.
+    pub(super) fn broken_services(&self) -> impl Iterator<Item = Part> {
+        let errors = self.entries.iter().filter(|entry| {
+            matches!(entry.topic, Topic::Service(_))
+                && entry.level >= Level::Degraded
+                && entry.finding.faults.is_empty()
+        });
+        errors.map(|entry| Part::Tasks(entry.subject.as_str().into()))
+    }
+
     pub(crate) fn verdicts(&self) -> [&Verdict; 2] {
         [&self.services, &self.control_plane]
     }

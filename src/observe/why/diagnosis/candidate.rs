@@ -2,13 +2,14 @@
 
 use super::assessment::{Assessment, Level};
 use super::context::Context;
-use super::finding::Finding;
+use super::finding::{Finding, Severity};
 use super::focus::Aspect;
 use super::harm::{Part, Parts};
 use super::trial::Trials;
-use super::{caution, change, data};
+use super::{caution, change, data, release, update};
 use crate::i18n::{Text, t};
 use crate::observe::faults::{self, FaultId, FaultKind};
+use crate::swarm::object::Service;
 use crate::swarm::world::edits::{Edit, Edited};
 use std::collections::BTreeSet;
 
@@ -93,6 +94,17 @@ impl<'a> Candidate<'a> {
         candidates
     }
 
+    /// The way back from a release that is failing. Without its edit, nothing shows that a data store survives that.
+    fn rollback(cx: &Context<'_>, service: &Service) -> Option<Self> {
+        if caution::keeps_data(cx, service) {
+            return None;
+        }
+        let command = update::way_back(cx, service)?;
+        let causes = Vec::from_iter(release::diagnosed(cx, service, cx.release(service)?));
+        let candidate = Self::new(command, Some(t!(next_rollback)), causes);
+        Some(Self { disruption: Disruption::Reversal, ..candidate })
+    }
+
     fn reversal(cx: &Context<'_>, edit: &'a Edit) -> Option<Self> {
         let command = change::reversal(cx, edit)?;
         let disruption = match &edit.what {
@@ -148,6 +160,10 @@ pub(super) fn propose<'a>(
     let reversals = edits.into_iter().filter_map(|edit| Candidate::reversal(cx, edit));
     let mut all: Vec<Candidate<'a>> = reversals.take(MAX_REVERSALS).collect();
 
+    // An update whose request timed out can still be committed, and is then not among the edits.
+    let failing = cx.services().filter(|service| goal.contains(&Part::Tasks(service.name().clone())));
+    all.extend(failing.filter_map(|service| Candidate::rollback(cx, service)));
+
     let probed = assessment.probed.iter().filter(|probe| goal.contains(&Part::Clients(probe.subject.as_str().into())));
     let entries = assessment.ranked.iter().chain(probed).filter(|entry| entry.level >= Level::AtRisk);
     let findings = first.into_iter().chain(entries.map(|entry| &entry.finding));
@@ -175,6 +191,8 @@ fn together<'a>(cx: &Context<'_>, candidates: &[Candidate<'_>]) -> Option<Candid
     let mut repairs = Vec::from_iter(candidates.iter().filter(|it| it.disruption == Disruption::Infrastructure));
     // This is the order of `heal all`, in which a daemon finds its clock and its disk sound.
     repairs.sort_by_key(|it| it.causes.iter().flat_map(|cause| &cause.faults).map(FaultId::kind).max());
+    // A new leader takes the tasks off the nodes that are still absent.
+    repairs.sort_by_key(|it| cx.quorum.is_lost() && it.causes.iter().any(|cause| cause.severity == Severity::Outage));
     for candidate in repairs {
         let mut named = candidate.causes.iter().flat_map(|cause| &cause.faults);
         if !heals_all || !named.any(|id| cx.faults().iter().any(|fault| fault.id == *id)) {

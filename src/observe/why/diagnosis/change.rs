@@ -10,7 +10,7 @@ use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::{familiar, repository, without_digest};
 use crate::swarm::daemon::volumes::is_anonymous_name;
-use crate::swarm::object::{Availability, Mode, Node, Service};
+use crate::swarm::object::{Availability, Mode, Node, Service, ServiceSpec};
 use crate::swarm::world::edits::{Edit, Edited};
 use crate::swarm::world::record::TraceEvent;
 
@@ -80,8 +80,8 @@ pub(super) fn is_scale_up(edit: &Edit) -> bool {
     scaling(old, new).is_some_and(|(from, to)| from < to)
 }
 
-fn image_name(service: &Service) -> &str {
-    familiar(without_digest(&service.spec.task.image))
+pub(super) fn image_name(spec: &ServiceSpec) -> &str {
+    familiar(without_digest(&spec.task.image))
 }
 
 /// The earlier versions of a service, newest first.
@@ -107,7 +107,7 @@ pub(super) fn data_access<'e>(cx: &Context<'_>, edit: &'e Edit) -> Option<(&'e S
     let image = &*old.spec.task.image;
     let is_same_server = repository(image) == repository(&new.spec.task.image);
     let was_store = is_same_server || cx.world.env.catalogue.contents(image).server.stateful;
-    if image_name(old) == image_name(new) || !was_store {
+    if image_name(&old.spec) == image_name(&new.spec) || !was_store {
         return None;
     }
     let mut started = cx.tasks(new).filter_map(|task| cx.container_of(task)).filter(|own| own.started_at.is_some());
@@ -147,8 +147,8 @@ pub(super) fn evidence(cx: &Context<'_>, edit: &Edit) -> Option<Text> {
 pub(super) fn sentence(cx: &Context<'_>, edit: &Edit) -> Option<Text> {
     let deploy = is_deploy(cx, edit);
     Some(match &edit.what {
-        Edited::Service { old, new } if image_name(old) != image_name(new) => {
-            t!(change_image, service = new.name(), old = image_name(old), new = image_name(new), deploy)
+        Edited::Service { old, new } if image_name(&old.spec) != image_name(&new.spec) => {
+            t!(change_image, service = new.name(), old = image_name(&old.spec), new = image_name(&new.spec), deploy)
         }
         Edited::Service { old, new } => match scaling(old, new) {
             // That sentence promises an end of the problem, but no copy has evaluated the condition that was asked about.

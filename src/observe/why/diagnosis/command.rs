@@ -2,16 +2,13 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, Severity, between, shortened};
-use super::{exit, membership, ping, refusal, request, service, stack};
+use super::{exit, membership, ping, refusal, request, service, stack, waiting};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::swarm::world::Host;
 
 /// Number of output lines that are quoted.
 const OUTPUT_LINES: usize = 3;
-
-/// The exit status after Ctrl-C.
-const INTERRUPTED: i32 = 130;
 
 /// How long the assessment mentions a failed command: if nothing else was typed, and after a command that worked.
 const REMEMBERED: (Duration, Duration) = (Duration::from_minutes(30), Duration::from_minutes(5));
@@ -23,10 +20,10 @@ const PROBES: [&str; 3] = ["exec", "run", "pull"];
 pub(super) fn is_failure(command: &Command<'_>) -> bool {
     let is_test =
         matches!(command.program(), "why" | "ssh" | "grep" | "test" | "[" | "false" | "read" | "exit" | "diff" | "cmp");
-    // Docker reports success for an update that it rolled back, and a service that never converges needs Ctrl-C.
+    // Docker reports success for an update that it rolled back, and after Ctrl-C.
     let converges = matches!(command.docker, "service create" | "service update" | "service scale" | "stack deploy");
     let was_rolled_back = command.output.contains("rollback:") && !command.mentions("--rollback");
-    (command.failed && !is_test) || (converges && command.changed && (command.status == INTERRUPTED || was_rolled_back))
+    (command.failed && !is_test) || command.stopped_waiting() || (converges && command.changed && was_rolled_back)
 }
 
 pub(super) fn last_failed(cx: &Context<'_>) -> Option<usize> {
@@ -51,7 +48,8 @@ pub(super) fn unresolved(cx: &Context<'_>) -> Option<Finding> {
     let index = last_failed(cx)?;
     let command = &cx.commands[index];
     let is_retried = cx.commands[index + 1..].iter().any(|later| later.docker == command.docker && !later.failed);
-    let applies = command.failed && !command.docker.is_empty() && !is_retried && !changed_since(cx, command.started);
+    let has_failed = command.failed || command.stopped_waiting();
+    let applies = has_failed && !command.docker.is_empty() && !is_retried && !changed_since(cx, command.started);
     (applies && is_recent(cx, command.started))
         .then(|| diagnose(cx, index))
         .filter(|finding| finding.severity < Severity::Note)
@@ -101,6 +99,11 @@ pub(super) fn refused_on(cx: &Context<'_>, host: &Host) -> Option<Finding> {
 /// Explains a failed command.
 pub(super) fn diagnose(cx: &Context<'_>, index: usize) -> Finding {
     let command = &cx.commands[index];
+    if command.stopped_waiting() {
+        let (node, time) = (cx.name(command.host), command.started);
+        let typed = t!(evidence_wait_stopped, command = shortened(&command.line(), 60), node, time);
+        return waiting::diagnose(cx, command).fact(typed);
+    }
     let end = cx.commands[index + 1..].iter().map(|later| later.started).find(|later| *later > command.started);
     let is_own = |trace: &crate::swarm::world::RequestTrace| {
         !trace.for_another && trace.begun >= command.started && end.is_none_or(|end| trace.begun < end)
@@ -128,7 +131,7 @@ fn uses_network(command: &Command<'_>) -> bool {
         || matches!(command.program(), "curl" | "wget" | "nc" | "open" | "load" | "ping" | "nslookup")
 }
 
-/// A command that waited for a service or a stack to converge.
+/// A command whose update was paused or rolled back.
 fn failed_tasks(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     let is_named = |name: &str| command.changed && command.mentions(name);
     let services = cx.services().filter(|each| is_named(each.name()) || stack::of(each).is_some_and(is_named));
@@ -163,7 +166,7 @@ fn significant<'a>(command: &Command<'a>) -> Vec<&'a str> {
 
 /// An error that no rule knows. Docker puts the specific part last.
 fn unrecognised(cx: &Context<'_>, command: &Command<'_>) -> Finding {
-    let program = format!("{} {}", command.program(), command.docker).trim_end().to_owned();
+    let program = command.title();
     let has_leader_again = cx.leader.is_some() && cx.quorum.is_available();
     if has_leader_again && command.output.contains("does not have a leader") {
         let listing = cx.docker_on(cx.world.host(command.host), "docker node ls");

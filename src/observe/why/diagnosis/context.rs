@@ -4,10 +4,12 @@ use super::finding::Finding;
 use super::focus::Focus;
 use super::partition::Partition;
 use super::{Question, Sandbox};
+use crate::docker::Awaited;
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::observe::faults::{self, ActiveFault, PoorLinks};
 use crate::observe::release::{Progress, Release, Rollout};
+use crate::observe::serving;
 use crate::observe::why::History;
 use crate::shell::quote;
 use crate::swarm::daemon::engine::Container;
@@ -40,11 +42,22 @@ pub(crate) struct Command<'a> {
     /// Whether a daemon made a change for it.
     pub(crate) changed: bool,
     pub(crate) started: Time,
+    /// What it still waited for when it was interrupted, in order.
+    pub(crate) awaited: &'a [Awaited],
 }
 
 impl<'a> Command<'a> {
     pub(super) fn program(&self) -> &'a str {
         self.words.first().map_or("", String::as_str)
+    }
+
+    /// The program with its Docker command, such as `docker service ls`.
+    pub(super) fn title(&self) -> String {
+        format!("{} {}", self.program(), self.docker).trim_end().to_owned()
+    }
+
+    pub(super) fn stopped_waiting(&self) -> bool {
+        !self.awaited.is_empty()
     }
 
     pub(super) fn last_word(&self) -> &'a str {
@@ -127,9 +140,22 @@ pub(super) struct Context<'a> {
 
 impl<'a> Context<'a> {
     pub(super) fn new(question: &Question<'a>, world: &'a World, swarm: &'a Swarm) -> Self {
+        Self::of_state(question, world, swarm, world.swarm_leader().map(|(_, manager)| &*manager.state))
+    }
+
+    /// Examines the leader's store or, without a leader, the one that the next leader will find.
+    pub(super) fn with_known_state<T>(&self, look: impl FnOnce(&Self) -> T) -> T {
+        if self.state.is_some() {
+            return look(self);
+        }
+        let Self { focus, world, swarm, here, commands, ufw, lab, .. } = *self;
+        let question = Question { focus, world, here, commands, ufw, lab };
+        look(&Self::of_state(&question, world, swarm, serving::known_state(world, swarm)))
+    }
+
+    fn of_state(question: &Question<'a>, world: &'a World, swarm: &'a Swarm, state: Option<&'a State>) -> Self {
         let Question { focus, here, commands, ufw, lab, .. } = *question;
         let (leader, raft_members) = (world.swarm_leader(), world.raft_members());
-        let state = leader.map(|(_, manager)| &*manager.state);
         let followers = world.followers(&raft_members);
         let quorum = match followers.len() {
             0 => world.quorum_of(&raft_members),

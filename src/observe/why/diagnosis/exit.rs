@@ -181,7 +181,9 @@ fn unhealthy(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     } else if let Some(program) = missing {
         Finding::error(t!(cause_health_no_program, name, program)).advise(t!(next_other_probe))
     } else if health.log().last().is_some_and(|probe| probe.timed_out) {
-        Finding::error(t!(cause_health_timeout, name, timeout = check.timeout)).advise(t!(next_health_timeout))
+        Finding::error(t!(cause_health_timeout, name, timeout = check.timeout))
+            .advise(t!(next_health_timeout))
+            .for_example(failure.service, "--health-timeout DURATION")
     } else if ready_after >= failure::lifetime(container)? && !container.behaviour.never_healthy {
         let flags = format!("--health-start-period {}", ready_after * 2);
         Finding::error(t!(cause_health_too_early, name, needed = ready_after))
@@ -220,14 +222,19 @@ fn required_variable(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding>
     log(cx, failure).iter().find(|line| error.contains(line.trim()))?;
     let required = || contents.requires.iter().map(|entry| entry.split('=').next().unwrap_or(entry));
     let Some(variable) = required().find(|variable| env.contains(&format!("{variable}="))) else {
-        let cause = t!(cause_variable_missing, name, variable = required().next()?);
-        return Some(Finding::error(cause).advise(t!(next_set_variable)));
+        let variable = required().next()?;
+        return Some(set_variable(failure, variable, t!(cause_variable_missing, name, variable)));
     };
     let lead = t!(cause_needs_variable, name, variable);
     Some(match failure.service.and_then(|service| stack::unset_variable(cx, service, variable)) {
         Some(finding) => finding.after(lead).rated(super::finding::Severity::Error),
-        None => Finding::error(t!(cause_variable_empty, name, variable)).advise(t!(next_set_variable)),
+        None => set_variable(failure, variable, t!(cause_variable_empty, name, variable)),
     })
+}
+
+fn set_variable(failure: &Failure<'_>, variable: &str, cause: Text) -> Finding {
+    let finding = Finding::error(cause).advise(t!(next_set_variable));
+    finding.for_example(failure.service, &format!("--env-add {variable}=VALUE"))
 }
 
 fn refused_start(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
@@ -309,7 +316,8 @@ fn missing_program(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
 
 fn read_only(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let line = last_words(cx, failure, &["read-only file system"])?;
-    Some(Finding::error(t!(cause_read_only, name = failure.name, line)).advise(t!(next_writable_mount)))
+    let finding = Finding::error(t!(cause_read_only, name = failure.name, line)).advise(t!(next_writable_mount));
+    Some(finding.for_example(failure.service, "--mount-add type=tmpfs,dst=PATH"))
 }
 
 fn permission_denied(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {

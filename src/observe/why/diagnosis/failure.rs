@@ -359,7 +359,8 @@ fn executable(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
 fn unknown_user(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let starts = ["unable to find user ", "unable to find group "];
     let user = starts.iter().find_map(|start| between(failure.error, start, ":"))?;
-    Some(Finding::error(t!(cause_unknown_user, name = failure.name, user)).advise(t!(next_numeric_user)))
+    let finding = Finding::error(t!(cause_unknown_user, name = failure.name, user)).advise(t!(next_numeric_user));
+    Some(finding.for_example(failure.service, "--user UID"))
 }
 
 fn host_sysctl(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {

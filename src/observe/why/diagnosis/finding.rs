@@ -6,6 +6,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
 use crate::observe::why::explanation::Line;
+use crate::swarm::object::Service;
 
 /// Maximum number of characters that are quoted from a line.
 const MAX_QUOTED: usize = 300;
@@ -38,8 +39,16 @@ pub(super) struct Finding {
     pub(super) faults: Vec<FaultId>,
     /// The other hosts that have the same fault, each with its own cause.
     pub(super) other_hosts: Vec<(String, Text)>,
+    /// The managers that act as leader, if there are several and the cause does not say so.
+    pub(super) leaders: Option<Text>,
+    /// What the cause does not say about the releases that have not arrived.
+    pub(super) releases: Vec<Text>,
     pub(super) evidence: Vec<Line>,
+    /// What its command destroyed on a copy. `caution` has the warnings that need no trial.
+    pub(super) warnings: Vec<Text>,
     pub(super) advice: Option<Text>,
+    /// The repair with a placeholder, if only the user knows the value.
+    pub(super) example: Option<String>,
     /// A line that works as it is on the user's host.
     pub(super) command: Option<String>,
     /// When and how the changes were made that its repair reverses.
@@ -81,8 +90,12 @@ impl Finding {
             lead: None,
             cause,
             other_hosts: Vec::new(),
+            leaders: None,
+            releases: Vec::new(),
             evidence: Vec::new(),
+            warnings: Vec::new(),
             advice: None,
+            example: None,
             command: None,
             level: None,
             is_setting: false,
@@ -144,7 +157,7 @@ impl Finding {
 
     /// Replaces the advice and the command with better ones.
     pub(super) fn instead(self, advice: impl Into<Option<Text>>, command: impl Into<Option<String>>) -> Self {
-        Self { advice: advice.into(), command: command.into(), ..self }
+        Self { advice: advice.into(), command: command.into(), example: None, ..self }
     }
 
     pub(super) fn observed(mut self, observation: impl Into<Option<Text>>) -> Self {
@@ -155,6 +168,11 @@ impl Finding {
     /// Whether it rests on a guess about an image.
     pub(super) fn is_guess(&self) -> bool {
         self.is("cause_guessed_port") || self.is("cause_port_not_exposed")
+    }
+
+    /// Whether its command ends a fault or restores the quorum. No other repair can take the place of that.
+    pub(super) fn restores(&self) -> bool {
+        !self.faults.is_empty() || self.severity == Severity::Outage
     }
 
     /// Whether its cause is this message.
@@ -204,6 +222,11 @@ impl Finding {
 
     pub(super) fn advise(self, advice: Text) -> Self {
         Self { advice: Some(advice), ..self }
+    }
+
+    /// Shows the advice as an update of a service. `flags` have a placeholder in capitals.
+    pub(super) fn for_example(self, service: Option<&Service>, flags: &str) -> Self {
+        Self { example: service.map(|service| format!("docker service update {flags} {}", service.name())), ..self }
     }
 
     pub(super) fn run(self, command: impl Into<Option<String>>) -> Self {

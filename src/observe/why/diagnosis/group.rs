@@ -14,7 +14,8 @@ pub(super) fn with_other_hosts(cx: &Context<'_>, assessment: &Assessment, entry:
     let finding = &mut group.finding;
     for other in assessment.entries.iter().filter(|other| is_alike(entry, other)) {
         let Some(host) = cx.world.host_named(&other.subject) else { continue };
-        if entry.topic == Topic::Quorum && !cx.votes(cx.world.host(host)) {
+        let names_hosts = finding.advice.as_ref().is_some_and(|advice| message_id(advice) == "next_data_first");
+        if entry.topic == Topic::Quorum && !cx.votes(cx.world.host(host)) && !names_hosts {
             // It spoke only of managers.
             finding.advice = None;
         }

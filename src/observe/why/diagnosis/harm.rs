@@ -45,6 +45,10 @@ impl Part {
         }
     }
 
+    pub(super) fn is_data(&self) -> bool {
+        matches!(self, Self::Data(_))
+    }
+
     pub(super) fn affects_clients(&self) -> bool {
         matches!(self, Self::Clients(_) | Self::Requests(_))
     }
@@ -104,11 +108,13 @@ impl Expected {
             if service.spec.mode != (Mode::Replicated { replicas: 0 }) {
                 expected.services.insert(Part::Tasks(name.clone()));
             }
-            let data = reachable_data(cx, service);
-            if !data.is_empty() {
-                expected.volumes.insert(name.clone(), data);
-            }
         }
+        // A new leader can take a service from its data, so the data counts without a leader too.
+        cx.with_known_state(|known| {
+            let services = statuses.iter().filter_map(|status| known.service(&status.name));
+            expected.volumes.extend(services.map(|service| (service.name().clone(), reachable_data(known, service))));
+        });
+        expected.volumes.retain(|_, data| !data.is_empty());
         expected
     }
 

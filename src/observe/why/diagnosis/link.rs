@@ -8,7 +8,7 @@ use crate::net::{HostId, Quality};
 use crate::observe::faults::{FaultId, FaultKind, LinkSet, PoorLinks};
 use crate::observe::look::percent;
 use crate::swarm::network::DATA_PORT;
-use crate::swarm::world::Host;
+use crate::swarm::world::{DaemonState, Host};
 
 /// Maximum number of findings of each kind.
 const MAX_FINDINGS: usize = 8;
@@ -80,10 +80,13 @@ pub(super) fn cut(cx: &Context<'_>, from: &Host, to: &Host) -> Finding {
     finding.naming(fault.map(|fault| fault.id.clone())).run("heal".to_owned())
 }
 
-/// The link between two hosts is up, and has this quality or a worse one.
+/// The link between two running hosts is up, and has this quality or a worse one.
 pub(super) fn as_bad_as(cx: &Context<'_>, a: HostId, b: HostId, limit: Quality) -> Option<Finding> {
     let net = &cx.world.env.net;
     if net.quality(a, b) < limit || net.is_cut(a, b) || net.is_cut(b, a) {
+        return None;
+    }
+    if [a, b].iter().any(|host| cx.world.host(*host).daemon == DaemonState::Off) {
         return None;
     }
     let own = cx.poor_links().iter().filter(|poor| poor.links.contains(a, b));

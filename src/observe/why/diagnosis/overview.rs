@@ -1,6 +1,6 @@
 //! The answer without a subject: the verdicts, one cause with its repair, and a list of the other causes.
 
-use super::answer::{also_found, list, prefixed, three_parts, with_repair};
+use super::answer::{also_found, list, prefixed, three_parts, with_remarks, with_repair};
 use super::assessment::{Assessment, Entry, Level, Tone, Topic, Verdict};
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, message_id};
@@ -19,6 +19,8 @@ use unicode_width::UnicodeWidthStr;
 
 /// The rows in which the answer for one cause should fit: half of a small terminal.
 const MAX_ROWS: usize = 12;
+/// The rows up to which an answer refers to its details.
+const USUAL_ROWS: usize = 10;
 /// Maximum number of other causes that are listed.
 const MAX_OTHERS: usize = 8;
 
@@ -65,16 +67,22 @@ fn with_causes(cx: &Context<'_>, assessment: &Assessment, mut out: Explanation, 
     }
     let named = others.iter().map(|(other, _)| other).chain([&finding]);
     let explained = named.filter(|cause| cause.faults.is_empty() && cause.severity < Severity::Note).count();
+    let listed = Vec::from_iter(others.iter().take(MAX_OTHERS).map(|(other, _)| other));
+    finding = with_remarks(cx, (&entry.subject, finding), &listed, &advised.forecast);
+    let explained = explained + finding.releases.len();
     if explained < finding.reversed.len() && finding.change.is_none() {
         // Nothing else would explain why the command reverses these.
         finding.observations.append(&mut finding.reversed);
     }
-    out = with_finding(cx, assessment, &out, entry, finding.clone());
+    let mut rest = Explanation::default();
     // Total loss can also split the network, and the pictures then show sides.
     if let Some(partition) = cx.partition().filter(|_| finding.is("cause_dead_link")) {
-        out.note(partition.sides.clone());
+        rest.note(partition.sides.clone());
     }
-    also_found(cx, &mut out, &finding, others, MAX_OTHERS);
+    also_found(cx, &mut rest, &finding, others, MAX_OTHERS);
+    let later_rows = rows(&rest) + usize::from(prompt_advice(cx).is_some());
+    out = with_finding(cx, assessment, &out, (entry, finding), later_rows);
+    out.append(rest);
     out
 }
 
@@ -120,16 +128,16 @@ fn advised(cx: &Context<'_>, assessment: &Assessment, entry: &Entry) -> Advised 
     })
 }
 
-/// The verdicts and a finding without its evidence. Its alternative, and a reference to the rest, follow if they fit.
+/// The verdicts and a finding without its evidence. Its alternative, and a reference to the rest, follow if they fit
+/// beside the `later_rows` of the answer.
 fn with_finding(
     cx: &Context<'_>,
     assessment: &Assessment,
     verdicts: &Explanation,
-    entry: &Entry,
-    mut finding: Finding,
+    (entry, mut finding): (&Entry, Finding),
+    later_rows: usize,
 ) -> Explanation {
     let is_harmless = is_healthy(assessment) && finding.reversed.is_empty();
-    let most = MAX_ROWS - usize::from(prompt_advice(cx).is_some());
     let mut has_more = !finding.evidence.is_empty() || !finding.reversed.is_empty();
     finding.evidence.clear();
     finding.reversed.clear();
@@ -143,7 +151,7 @@ fn with_finding(
     has_more |= finding.alternative.take_if(|alternative| only_looks(cx, alternative)).is_some();
     let mut out = verdicts.clone();
     out.append(three_parts(cx, finding.clone()));
-    if finding.alternative.take().is_some() && rows(&out) > most {
+    if finding.alternative.take().is_some() && rows(&out) + later_rows > MAX_ROWS {
         has_more = true;
         out = verdicts.clone();
         out.append(three_parts(cx, finding));
@@ -151,7 +159,7 @@ fn with_finding(
     if is_harmless {
         out = prefixed(&assessment.opening(Some(entry)), out);
     }
-    if has_more && !entry.subject.is_empty() && rows(&out) < most {
+    if has_more && !entry.subject.is_empty() && rows(&out) + later_rows < USUAL_ROWS {
         out.note(t!(answer_details, command = format!("why {}", quote(&entry.subject))));
     }
     out
@@ -176,9 +184,11 @@ fn other_causes(cx: &Context<'_>, assessment: &Assessment, advised: &Advised) ->
     let mut listed: Vec<(Finding, Text)> = Vec::new();
     let entries = assessment.ranked.iter().filter(|entry| {
         let has_command = advised.others.iter().any(|other| other.has_cause_of(&entry.finding));
-        entry.level >= Level::AtRisk
+        let is_cause = entry.level >= Level::AtRisk
             && !entry.finding.is("cause_last_hop")
-            && (has_command || !advised.has_effect(entry))
+            && (has_command || !advised.has_effect(entry));
+        // Nothing else would mention that service, because it does no harm.
+        is_cause || entry.finding.is("cause_awaits_replica")
     });
     let groups = entries.map(|entry| group::with_other_hosts(cx, assessment, entry));
     let unranked = advised.others.iter().map(|other| (other.clone(), other.summary()));

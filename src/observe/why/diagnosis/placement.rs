@@ -230,12 +230,25 @@ fn missing_label(
     let home = data::home(cx, service).and_then(|(_, home)| cx.node_of(home.host));
     let home =
         home.filter(|node| cx.swarm.contains(node.host) && all.iter().all(|it| it == failing || it.matches(node)));
-    let command = home.or_else(|| cx.nodes().filter(suits).last()).and_then(|node| {
+    let chosen = home.or_else(|| cx.nodes().filter(suits).max_by_key(|node| near_label(node, label, &failing.value)));
+    let meant = chosen.and_then(|node| {
+        let (_, key) = near_label(node, label, &failing.value)?;
+        Some(t!(evidence_label_of_node, node = cx.name(node.host), label = format!("{key}={}", failing.value)))
+    });
+    let command = chosen.and_then(|node| {
         let label = quote(&format!("{label}={}", failing.value));
         cx.manager(&format!("docker node update --label-add {label} {}", node::reference(cx, node)))
     });
     let similar = similar.filter(|similar| *similar != label).map(|label| t!(evidence_similar_label, label));
-    Finding::error(cause).fact(similar).advise(t!(next_add_label)).run(command)
+    Finding::error(cause).fact(meant.or(similar)).advise(t!(next_add_label)).run(command)
+}
+
+/// The key under which a node or its engine already has the wanted value, and whether it resembles the wanted key.
+/// The user probably meant that node.
+fn near_label<'n>(node: &'n Node, label: &str, value: &str) -> Option<(bool, &'n str)> {
+    let labels = node.spec.labels.iter().chain(node.description.engine_labels.iter());
+    let keys = labels.filter(|(_, own)| own.eq_ignore_ascii_case(value)).map(|(key, _)| key.as_str());
+    keys.map(|key| (key.contains(label) || nearest(label, [key].into_iter()).is_some(), key)).max()
 }
 
 pub(super) fn is_available(node: &Node) -> bool {
@@ -299,6 +312,11 @@ fn resources(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
         return None;
     }
     let mut finding = Finding::error(cause).advise(t!(next_lower_reservation)).run(cx.inspect(pending.service));
+    match (cpus > 0, memory > 0) {
+        (true, false) => finding = finding.for_example(Some(pending.service), "--reserve-cpu CORES"),
+        (false, true) => finding = finding.for_example(Some(pending.service), "--reserve-memory SIZE"),
+        _ => {}
+    }
     if nodes.iter().any(|node| !node.too_small) {
         for note in queue::queue_notes(&cx.history, &pending.task.id.to_string()) {
             finding = finding.fact(note);

@@ -131,7 +131,7 @@ impl<'a> Update<'a> {
 }
 
 /// The inverse of [`Context::on`].
-fn without_ssh(line: &str) -> String {
+pub(super) fn without_ssh(line: &str) -> String {
     let Some((_, command)) = line.strip_prefix("ssh ").and_then(|rest| rest.split_once(' ')) else {
         return line.to_owned();
     };

@@ -3,14 +3,17 @@
 use super::assessment::Level;
 use super::context::Context;
 use super::finding::{Alternative, Finding, Severity, some_of};
-use super::{link, membership, network, node};
+use super::{data, link, membership, network, node};
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
 use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
+use crate::observe::why::election::{several_leaders, taking_over};
 use crate::observe::why::explanation::Line;
 use crate::observe::why::managers::is_demoted;
+use crate::swarm::object::TaskState;
 use crate::swarm::world::quorum::{Quorum, RaftMember, TcpBackoff};
 use crate::swarm::world::{DaemonState, Host, SWARM_PORT};
+use std::collections::BTreeSet;
 
 pub(super) fn findings(cx: &Context<'_>) -> Vec<Finding> {
     match lost(cx).or_else(|| no_managers(cx)) {
@@ -124,6 +127,7 @@ pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
             let advice = t!(next_force_new_cluster, node = host.name);
             finding.alternative = Some(Alternative { heading: t!(answer_if_gone), advice, command: None });
         }
+        finding = cx.with_known_state(|known| with_data_first(known, finding));
     } else if survivor.is_some() {
         finding = finding.advise(restore.clone()).run(last_resort);
     }
@@ -142,6 +146,35 @@ pub(super) fn lost(cx: &Context<'_>) -> Option<Finding> {
     Some(finding.advise(advice).rated(Severity::Outage))
 }
 
+/// Starts the repair of the quorum with that of each absent host on which a service has its data. A new leader would
+/// otherwise mark the host Down, and start the service elsewhere.
+fn with_data_first(cx: &Context<'_>, finding: Finding) -> Finding {
+    let Some(line) = finding.command.clone() else { return finding };
+    let (mut services, mut nodes, mut repairs) = (Vec::new(), BTreeSet::new(), Vec::new());
+    for service in cx.services().filter(|service| data::may_move(cx, &service.spec.task.constraints)) {
+        let Some((_, home)) = data::home(cx, service) else { continue };
+        let wanted = cx.tasks(service).filter(|task| task.desired == TaskState::Running);
+        let is_at_home = wanted.filter_map(|task| cx.host_of(task)).any(|host| host.id == home.host.id);
+        if !is_at_home || node::out_of_contact(cx, home.host).is_none() {
+            continue;
+        }
+        let own = cx.faults().iter().filter(|fault| fault.hosts.contains(&home.host.id));
+        let mut others = own.filter(|fault| !finding.faults.contains(&fault.id)).peekable();
+        if others.peek().is_some() {
+            services.push(service.name());
+            nodes.insert(&home.host.name);
+            repairs.extend(others.map(|fault| fault.repair.as_str()));
+        }
+    }
+    let mut seen = BTreeSet::from_iter(line.split("; "));
+    repairs.retain(|repair| seen.insert(repair));
+    if repairs.is_empty() {
+        return finding;
+    }
+    let advice = t!(next_data_first, nodes = some_of(nodes), services = some_of(services));
+    finding.instead(advice, format!("{}; {line}", repairs.join("; ")))
+}
+
 /// The running manager from which a new cluster loses the least: it keeps the entries that this one knows are committed.
 fn survivor<'a>(cx: &Context<'a>) -> Option<&'a Host> {
     let running = cx.raft_members.iter().filter(|member| member.is_up() && !member.host.is_unlocking());
@@ -157,16 +190,24 @@ pub(super) fn failed_recovery(cx: &Context<'_>, host: &Host) -> Option<Finding> 
     Some(finding.run(cx.on(host, "sudo systemctl restart docker")))
 }
 
+/// How far a majority has come in replacing its leader.
+fn state_of_election(cx: &Context<'_>) -> Text {
+    if let Some(sentence) = several_leaders(cx.world).or_else(|| taking_over(cx.world)) {
+        return sentence;
+    }
+    match cx.world.swarm_leader() {
+        Some((leader, _)) => t!(cause_leader_cut_off, node = cx.name(leader)),
+        _ => t!(cause_electing),
+    }
+}
+
 fn electing(cx: &Context<'_>) -> Option<Finding> {
     if !cx.quorum.is_available() || cx.leader.is_some() {
         return None;
     }
     let waits = reconnecting(cx, None).filter(|_| cx.world.election_waits_for_tcp());
     let finding = waits.map(|waits| waits.after(t!(cause_election_waits)));
-    let cause = match cx.world.swarm_leader() {
-        Some((leader, _)) => t!(cause_leader_cut_off, node = cx.name(leader)),
-        _ => t!(cause_electing),
-    };
+    let cause = state_of_election(cx);
     let reason = absences(cx).into_iter().next().or_else(|| link::delaying_election(cx));
     let wait = |finding| Finding { advice: None, ..finding }.run("wait 20s".to_owned());
     let finding = finding.unwrap_or_else(|| match reason.map(|reason| reason.after(cause.clone())) {

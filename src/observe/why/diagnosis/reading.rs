@@ -22,6 +22,11 @@ pub(super) fn names(parts: &Parts) -> Text {
     some_texts(&Vec::from_iter(names))
 }
 
+/// Names the parts that a repair has left broken, if there are any.
+pub(super) fn unrepaired(parts: &Parts) -> Option<Text> {
+    (!parts.is_empty()).then(|| t!(trial_left, parts = names(parts)))
+}
+
 /// When the writes, the requests and the replicas among these parts had recovered.
 pub(super) fn recovery(search: &Search<'_>, trial: &Trial, parts: &Parts) -> Option<Text> {
     let mut readings = Vec::new();
@@ -74,6 +79,5 @@ pub(super) fn success(search: &Search<'_>, harmed: &Parts, Plan { edits, trial, 
         let (parts, time) = (names(&repaired), trial.recovery(&repaired));
         recovery(search, trial, &repaired).map(|readings| t!(trial_recovered, readings, parts, time))
     };
-    let rest = (!left.is_empty()).then(|| t!(trial_left, parts = names(&left)));
-    seen.into_iter().chain(rest).chain(trial.cost()).collect()
+    seen.into_iter().chain(unrepaired(&left)).chain(trial.cost()).collect()
 }

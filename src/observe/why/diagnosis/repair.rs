@@ -1,16 +1,18 @@
 //! Decides the next step of an answer by trials. The cause and its evidence need none of this.
 
 use super::assessment::{Assessment, Entry, Level, Tone};
-use super::candidate::{self, Candidate, Disruption};
+use super::candidate::{self, Disruption};
 use super::change::{self, DataAccess};
+use super::checking::{assess, checked, own_candidate};
 use super::context::Context;
-use super::finding::{Alternative, Finding, argument, shortened};
+use super::finding::{Alternative, Finding, argument};
 use super::harm::{Part, Parts};
 use super::plan::{self, Plan};
 use super::reading::{self, names};
+use super::release::Forecast;
 use super::search::Search;
 use super::status::Serving;
-use super::trial::{Abort, Trial, Trials};
+use super::trial::{Trial, Trials};
 use super::update;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
@@ -24,14 +26,19 @@ pub(super) struct Advised {
     pub(super) others: Vec<Finding>,
     /// The state of the copy after its repair, if that was a single one.
     later: Option<Assessment>,
+    pub(super) forecast: Forecast,
 }
 
 impl Advised {
-    fn new(finding: Finding, later: Option<Assessment>) -> Self {
-        Self { finding, others: Vec::new(), later }
+    pub(super) fn new(finding: Finding, later: Option<Assessment>) -> Self {
+        Self { finding, others: Vec::new(), later, forecast: Forecast::default() }
     }
 
-    fn observed(self, observation: impl Into<Option<Text>>) -> Self {
+    pub(super) fn with_others(self, others: Vec<Finding>) -> Self {
+        Self { others, ..self }
+    }
+
+    pub(super) fn observed(self, observation: impl Into<Option<Text>>) -> Self {
         Self { finding: self.finding.observed(observation), ..self }
     }
 
@@ -50,12 +57,22 @@ pub(super) fn advise(
     is_asked: &dyn Fn(&Part) -> bool,
 ) -> Advised {
     let Some(lab) = cx.lab else { return Advised::new(finding, None) };
-    // Data that is already left behind only limits the repairs: none may leave more.
-    let is_asked = |part: &Part| is_asked(part) && !matches!(part, Part::Data(_));
     let trials = Trials::new(cx, lab, assessment);
+    // Data that is already left behind only limits the repairs: none may leave more.
+    let advised = decide(&trials, assessment, (subject, finding), &|part| is_asked(part) && !part.is_data());
+    Advised { forecast: trials.forecast.take(), ..advised }
+}
+
+fn decide<'a>(
+    trials: &'a Trials<'a>,
+    assessment: &Assessment,
+    (subject, finding): (&str, Finding),
+    is_asked: &dyn Fn(&Part) -> bool,
+) -> Advised {
+    let cx = trials.cx;
     let now = trials.expected.harm(cx, &assessment.statuses);
     let goal = now.parts().filter(|part| is_asked(part) && !trials.traffic_ends()).cloned().collect();
-    let mut search = Search::new(&trials, goal, now);
+    let mut search = Search::new(trials, goal, now);
     if search.goal.is_empty() {
         return checked(&mut search, assessment, finding);
     }
@@ -68,9 +85,10 @@ pub(super) fn advise(
         (later, harm)
     });
     harm.merge(&alone.harm);
+    trials.forecast.borrow_mut().compare(assessment, &later);
     let failing: Parts = harm.parts().filter(|part| is_asked(part) || **part == Part::FlappingLink).cloned().collect();
     let mut lost = search.worsened(&harm);
-    lost.retain(|part| matches!(part, Part::Data(_)));
+    lost.retain(Part::is_data);
     search.tolerated.merge(&harm);
     if failing.is_empty() && finding.is_data_loss {
         // A server that comes back without its data has not recovered.
@@ -88,25 +106,28 @@ pub(super) fn advise(
         harmed.remove(&Part::Clients(status.name.clone()));
     }
     search.goal.extend(failing.iter().cloned());
-    let result = search.repair(candidate::propose(&trials, cx, assessment, Some(&finding), &search.goal));
-    // Only a change that is under way looks as if waiting could help.
-    let unrepaired = (assessment.level == Level::Changing)
+    let result = search.repair(candidate::propose(trials, cx, assessment, Some(&finding), &search.goal));
+    // Only a change that is under way looks as if waiting could help. The sentence of an update says why it does not.
+    let is_foreseen = trials.forecast.borrow().has_error(&failing);
+    let unrepaired = (assessment.level == Level::Changing && !is_foreseen)
         .then(|| t!(trial_alone_fails, time = alone.length(), parts = names(&failing)));
     let shortage = result.is_err().then(|| t!(trial_out_of_budget));
     if let Ok(Some(mut plan)) = result {
         if !include_fault(&mut search, &mut plan, &finding) {
             return checked(&mut search, assessment, finding);
         }
-        let mut chosen = cause_of(&trials, assessment, &plan, (subject, finding));
+        let mut chosen = cause_of(trials, assessment, &plan, (subject, finding));
         chosen.finding.alternative = alternative(&mut search, &plan, &chosen.finding);
         return with_plan(&search, &harmed, &plan, chosen).observed(unrepaired);
     }
     let advised = match search.partial_repair(&failing, &finding) {
-        Some(plan) => with_plan(&search, &harmed, plan, cause_of(&trials, assessment, plan, (subject, finding))),
+        Some(plan) => with_plan(&search, &harmed, plan, cause_of(trials, assessment, plan, (subject, finding))),
         // A request that the swarm was never meant to serve needs no repair.
         None if assessment.level == Level::Healthy => return checked(&mut search, assessment, finding),
         None => {
-            let others = (search.count > 0).then(|| t!(trial_nothing_worked, count = search.count));
+            // The answer for a fault says what its repair leaves broken.
+            let is_repair = finding.restores() && own_candidate(&search, &finding).is_some();
+            let others = (search.count > 0 && !is_repair).then(|| t!(trial_nothing_worked, count = search.count));
             checked(&mut search, assessment, finding).observed(unrepaired).observed(others)
         }
     };
@@ -150,7 +171,7 @@ fn cause_of(trials: &Trials<'_>, now: &Assessment, plan: &Plan<'_>, (subject, fi
     for other in others.iter_mut().filter(|other| other.faults.is_empty() && !now.has("", other)) {
         other.lead = Some(t!(trial_found_later));
     }
-    Advised { finding, others, later: later.filter(|_| plan.steps.len() == 1 && plan.edits.len() <= 1) }
+    Advised::new(finding, later.filter(|_| plan.steps.len() == 1 && plan.edits.len() <= 1)).with_others(others)
 }
 
 /// Advises waiting, unless the cause is still there `later`.
@@ -162,12 +183,19 @@ fn recovers_alone(
     finding: Finding,
 ) -> Advised {
     let time = alone.recovery(&search.goal);
-    let seen = if finding.level == Some(Level::Changing) {
+    // An update that Swarm rolls back has ended, but is not complete.
+    let is_rolled_back = search.trials.forecast.borrow().has_error(&search.goal);
+    let seen = if finding.level == Some(Level::Changing) && !is_rolled_back {
         Some(t!(trial_settles_alone, time))
     } else {
         let readings = reading::recovery(search, alone, &search.goal);
         readings.map(|readings| t!(trial_recovers_alone, readings, parts = names(&search.goal), time))
     };
+    let wait = format!("wait {}", time.max(alone.steady_since()));
+    // That a release was rolled back stays true, but Swarm is still restoring its tasks.
+    if update::is_rollback_report(&finding) && own_candidate(search, &finding).is_none() {
+        return Advised::new(finding.instead(t!(next_only_wait), wait), None).observed(seen);
+    }
     if later.entries.iter().any(|entry| entry.finding.has_cause_of(&finding)) {
         // With an intermittent fault, the last surveys may only have been lucky.
         let is_lasting = !alone.has_relapsed(&search.goal);
@@ -181,95 +209,8 @@ fn recovers_alone(
     if finding.advice.is_some() && finding.wait().is_none() && own_candidate(search, &finding).is_none() {
         return Advised::new(finding, Some(later)).observed(seen);
     }
-    let finding = finding.instead(t!(next_only_wait), format!("wait {}", time.max(alone.steady_since())));
+    let finding = finding.instead(t!(next_only_wait), wait);
     Advised::new(finding, Some(later)).observed(seen).observed(alone.cost())
-}
-
-/// The finding's command, if it changes something, in a form that keeps data in reach.
-fn own_candidate<'a>(search: &Search<'a>, finding: &Finding) -> Option<Candidate<'a>> {
-    let plain = Candidate::of(search.trials, finding)?;
-    Some(plain.pinned(search.trials.cx).into_iter().next().unwrap_or(plain))
-}
-
-/// Tries the advice to wait, and extends it until the copy has settled.
-fn waited(trials: &Trials<'_>, finding: Finding, time: Duration) -> Advised {
-    trials.reserve();
-    let Ok(trial) = trials.run(&format!("wait {time}"), &Parts::new()) else {
-        return Advised::new(finding, None).observed(t!(trial_not_tried));
-    };
-    let finding = finding.run(format!("wait {}", time.max(trial.steady_since())));
-    Advised::new(finding, None).observed(trial.gain()).observed(trial.cost())
-}
-
-/// Tries a command that is not known to repair anything, and withdraws it if it fails or does lasting harm.
-fn checked(search: &mut Search<'_>, now: &Assessment, finding: Finding) -> Advised {
-    if let Some(time) = finding.wait() {
-        return waited(search.trials, finding, time);
-    }
-    let Some(mut own) = own_candidate(search, &finding) else { return Advised::new(finding, None) };
-    // An update that repairs nothing would leave a failing spec as the one to roll back to.
-    let cx = search.trials.cx;
-    let mut updated = plan::updated_services(cx, &own.command).into_iter();
-    if let Some(rollback) = updated.find_map(|service| update::way_back(cx, service)) {
-        own.command = rollback;
-        own.advice = Some(t!(next_rollback));
-    }
-    let advised = tried(search, finding.clone(), own);
-    // The harm may come from another fault: a frozen node does not learn that a restart has moved tasks.
-    if advised.finding.command.is_none()
-        && let Some(all) = candidate::with_other_faults(search.trials, now, &finding)
-    {
-        return Advised { others: all.causes.clone(), ..tried(search, finding, all) };
-    }
-    advised
-}
-
-fn tried(search: &mut Search<'_>, finding: Finding, Candidate { command, advice, .. }: Candidate<'_>) -> Advised {
-    let trials = search.trials;
-    trials.reserve();
-    let earlier = search.take_trial(&command);
-    let lacks_traffic = trials.is_overloaded && earlier.is_none();
-    let result = earlier.map_or_else(|| trials.run(&command, &Parts::new()), Ok);
-    let withdrawn = Advised::new(finding.clone().instead(None, None), None);
-    let kept = Advised::new(finding.instead(advice, command.clone()), None);
-    let command = shortened(&command, 70);
-    let trial = match result {
-        Ok(trial) => trial,
-        Err(Abort::NeedsInput) => return kept.observed(t!(trial_needs_input)),
-        Err(Abort::OutOfBudget) => return kept.observed(t!(trial_not_tried)),
-        Err(Abort::Failed(error)) => {
-            return withdrawn.observed(t!(trial_failed, command, error = shortened(&error, 170)));
-        }
-    };
-    match lasting_harm(search, &trial) {
-        worsened if !worsened.is_empty() => withdrawn.observed(t!(trial_worse, command, parts = names(&worsened))),
-        _ if lacks_traffic => kept.observed(t!(trial_without_traffic)),
-        _ => Advised { later: assess(trials, &trial), ..kept }.observed(trial.gain()).observed(trial.cost()),
-    }
-}
-
-/// The parts that a trial has certainly left worse off than doing nothing would.
-fn lasting_harm(search: &mut Search<'_>, trial: &Trial) -> Parts {
-    let harm = search.outcome(trial);
-    if search.worsened(&harm).is_empty() {
-        return Parts::new();
-    }
-    search.trials.reserve();
-    let alone = search.trials.run("", &Parts::new());
-    if let Ok(alone) = &alone {
-        let unavoidable = search.outcome(alone);
-        search.tolerated.merge(&unavoidable);
-    }
-    let can_tell = alone.is_ok() && trial.has_settled();
-    let mut worsened = search.worsened(&harm);
-    // Data that was left behind does not come back with time.
-    worsened.retain(|part| can_tell || matches!(part, Part::Data(_)));
-    worsened
-}
-
-/// The state of a copy after its trial. Without a leader, most rules are quiet whatever is wrong.
-fn assess(trials: &Trials<'_>, trial: &Trial) -> Option<Assessment> {
-    trials.examine(trial, |cx| cx.leader.is_some().then(|| Assessment::new(cx)))
 }
 
 /// The rule's own advice as a way to keep the change that a repair reverses. Its command must work too.
@@ -297,7 +238,7 @@ fn alternative<'a>(search: &mut Search<'a>, plan: &Plan<'a>, finding: &Finding) 
 
 /// Makes a plan the next step, and names the changes that it reverses. `harmed` are the parts that suffer already.
 fn with_plan(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, advised: Advised) -> Advised {
-    let Advised { mut finding, others, later } = advised;
+    let Advised { mut finding, others, later, .. } = advised;
     let cx = search.trials.cx;
     let left = plan.trial.harm.among(&search.goal);
     let edits = &plan.edits;
@@ -334,7 +275,11 @@ fn with_plan(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, advised: Advi
     let advice = advice.map(|advice| Text::join(cautions.into_iter().chain([advice]), " "));
     let reminder = edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| t!(next_correct_stack_file));
     finding.observations.extend(reading::success(search, harmed, plan));
-    Advised { finding: finding.instead(advice, plan::line(&plan.steps)), others, later }.observed(reminder)
+    if finding.restores() && left.is_empty() {
+        let broken = Parts::from_iter(later.iter().flat_map(Assessment::broken_services));
+        finding = finding.observed(reading::unrepaired(&broken));
+    }
+    Advised::new(finding.instead(advice, plan::line(&plan.steps)), later).with_others(others).observed(reminder)
 }
 
 /// Whether a fault came after an edit. The problem may then have begun with that.

@@ -5,10 +5,11 @@ use super::candidate::{self, Candidate, Disruption};
 use super::finding::Finding;
 use super::harm::{Harm, Part, Parts};
 use super::plan::{self, Plan, Step, line};
-use super::status;
 use super::trial::{Abort, Trial, Trials};
+use super::{failure, status};
 use crate::engine::Duration;
 use crate::i18n::t;
+use crate::observe::why::rollout::is_outdated;
 use crate::swarm::world::edits::Edited;
 use std::collections::BTreeSet;
 
@@ -72,8 +73,41 @@ impl<'a> Search<'a> {
         Ok(None)
     }
 
+    /// Searches for a repair. Tasks that keep crashing can use up the budget before the reversal of their update has had
+    /// its turn, so that gets a trial regardless.
+    pub(super) fn repair(&mut self, candidates: Vec<Candidate<'a>>) -> Result<Option<Plan<'a>>, Abort> {
+        let reversal = candidates.iter().find(|candidate| self.reverses_update(candidate)).cloned();
+        let result = self.extend(candidates);
+        if result.is_err()
+            && let Some(reversal) = reversal
+            && !self.has_tried(&reversal.command)
+        {
+            self.trials.reserve();
+            if let Some(plan) = self.attempt(vec![(Duration::ZERO, reversal)])? {
+                return Ok(Some(plan));
+            }
+        }
+        result
+    }
+
+    /// Whether a command returns from an update whose tasks have failed.
+    fn reverses_update(&self, candidate: &Candidate<'_>) -> bool {
+        let cx = self.trials.cx;
+        let mut services = plan::changed_services(cx, &candidate.command).into_iter();
+        candidate.disruption == Disruption::Reversal
+            && services.any(|service| {
+                let mut new = cx.tasks(service).filter(|task| !is_outdated(task, service));
+                self.goal.contains(&Part::Tasks(service.name().clone()))
+                    && new.any(|task| failure::diagnose(cx, service, task).is_some())
+            })
+    }
+
+    fn has_tried(&self, command: &str) -> bool {
+        self.closed.iter().chain(&self.open).any(|tried| line(&tried.steps) == command)
+    }
+
     /// Tries each candidate alone. Then it extends the most promising plan with what the rules propose on its copy.
-    pub(super) fn repair(&mut self, mut candidates: Vec<Candidate<'a>>) -> Result<Option<Plan<'a>>, Abort> {
+    fn extend(&mut self, mut candidates: Vec<Candidate<'a>>) -> Result<Option<Plan<'a>>, Abort> {
         let mut prefix = Vec::new();
         let mut pause = Duration::ZERO;
         let mut seen = BTreeSet::new();
@@ -100,16 +134,24 @@ impl<'a> Search<'a> {
             candidates =
                 trials.examine(&plan.trial, |cx| candidate::propose(trials, cx, &Assessment::new(cx), None, &left));
             prefix.clone_from(&plan.steps);
-            pause = plan.trial.settled + MARGIN;
+            pause = plan.trial.settled.max(self.wait_for_leader(&plan.trial)) + MARGIN;
             self.closed.push(plan);
         }
     }
 
-    /// Sorts the plan with the least harm to clients first, then that with the least harm, and then the shortest.
-    fn rank(&self, plan: &Plan<'_>) -> (usize, usize, usize) {
+    /// How long a trial took to restore the control plane, which the next command needs. Zero if it did not.
+    fn wait_for_leader(&self, trial: &Trial) -> Duration {
+        let control_plane = Parts::from([Part::ControlPlane]);
+        let is_restored = self.goal.contains(&Part::ControlPlane) && trial.harm.among(&control_plane).is_empty();
+        if is_restored { trial.recovery(&control_plane) } else { Duration::ZERO }
+    }
+
+    /// Sorts the plans that strand no data first, then by their harm to clients, by all their harm, and by their length.
+    fn rank(&self, plan: &Plan<'_>) -> (bool, usize, usize, usize) {
         let harm = &plan.trial.harm;
         let to_clients = self.goal.iter().filter(|part| part.affects_clients()).map(|part| harm.of(part)).sum();
-        (to_clients, self.goal.iter().map(|part| harm.of(part)).sum(), plan.steps.len())
+        let strands_data = self.worsened(harm).iter().any(Part::is_data);
+        (strands_data, to_clients, self.goal.iter().map(|part| harm.of(part)).sum(), plan.steps.len())
     }
 
     /// Merges the updates of each service, drops each wait and ends the faults first, wherever the repair still works.
@@ -144,7 +186,7 @@ impl<'a> Search<'a> {
         for index in (0..plan.steps.len()).rev() {
             let mut steps = plan.steps.clone();
             let (pause, step) = steps.remove(index);
-            let has_failed = self.closed.iter().chain(&self.open).any(|tried| line(&tried.steps) == line(&steps));
+            let has_failed = self.has_tried(&line(&steps));
             if steps.len() > index
                 && !has_failed
                 && let Ok(Some(shorter)) = self.attempt(steps.clone())

@@ -3,6 +3,7 @@
 use super::assessment::Assessment;
 use super::context::Context;
 use super::harm::{Expected, Harm, Part, Parts};
+use super::release::Forecast;
 use super::roster::Roster;
 use super::{Question, failure, overload};
 use crate::engine::{Duration, Time};
@@ -12,7 +13,7 @@ use crate::observe::WorldView;
 use crate::observe::why::rollout::is_outdated;
 use crate::swarm::object::{Service, TaskState};
 use crate::swarm::world::World;
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 
 /// The work that the search for a repair may take, in events. A count, unlike a time limit, keeps the answer deterministic.
 const BASE_BUDGET: u64 = 22_000;
@@ -125,6 +126,7 @@ pub(super) struct Trials<'a> {
     pub(super) lab: &'a dyn Sandbox,
     pub(super) expected: Expected,
     pub(super) is_overloaded: bool,
+    pub(super) forecast: RefCell<Forecast>,
     budget: Cell<u64>,
 }
 
@@ -135,6 +137,7 @@ impl<'a> Trials<'a> {
             lab,
             expected: Expected::of(cx, &assessment.statuses),
             is_overloaded: cx.services().any(|service| overload::of_service(cx, service).is_some()),
+            forecast: RefCell::new(cx.with_known_state(Forecast::new)),
             budget: Cell::new(budget(cx)),
         }
     }
@@ -234,6 +237,9 @@ impl<'a> Trials<'a> {
         if with_traffic && trial.copy.world().env.requests().loads.is_empty() {
             // The overload has ended with its traffic, which is not the commands' doing.
             trial.harm.merge(&self.expected.survey(self.cx, goal));
+        }
+        if self.forecast.borrow().is_open() {
+            self.examine(&trial, |cx| self.forecast.borrow_mut().observe(cx));
         }
         Ok(trial)
     }

@@ -139,6 +139,11 @@ pub(super) fn is_status(finding: &Finding) -> bool {
     is_pause || finding.is("why_update_awaits_task") || finding.is("cause_update_paused")
 }
 
+/// Whether a finding says that Swarm has rolled an update back.
+pub(super) fn is_rollback_report(finding: &Finding) -> bool {
+    finding.lead.iter().chain([&finding.cause]).any(|text| message_id(text) == "cause_rolled_back")
+}
+
 /// Why the task that stopped a release failed, if a rule knows.
 fn reason(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<Finding> {
     let finding = failure::diagnose(cx, service, release.failed_task(cx.world)?)?;

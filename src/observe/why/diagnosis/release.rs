@@ -1,0 +1,253 @@
+//! The sentence that an answer about a problem has for each release that has not arrived: that it is under way, or
+//! its error.
+
+use super::assessment::{Assessment, Level};
+use super::context::Context;
+use super::finding::{Finding, Severity, argument, message_id, some_of};
+use super::harm::{Part, Parts};
+use super::{change, failure, service};
+use crate::i18n::{Text, t};
+use crate::observe::release::{Release, ReleaseState};
+use crate::observe::why::explanation::Line;
+use crate::swarm::object::{Service, ServiceSpec, TaskState};
+use crate::swarm::world::edits::Edited;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Maximum number of releases whose errors an answer adds.
+const MAX_ERRORS: usize = 3;
+
+/// The leads and causes which say that a release has not arrived.
+const STATUSES: [&str; 7] = [
+    "cause_rollback_paused_by",
+    "cause_rollback_to_failed",
+    "cause_rolled_back",
+    "cause_under_way",
+    "cause_update_paused",
+    "cause_update_paused_by",
+    "cause_update_waits",
+];
+
+/// What copies have shown of the updates that are under way and have no error yet.
+#[derive(Clone, Default)]
+pub(super) struct Forecast {
+    /// The specs that no copy has seen fail, by service.
+    open: BTreeMap<Arc<str>, Arc<ServiceSpec>>,
+    errors: BTreeMap<Arc<str>, Text>,
+}
+
+impl Forecast {
+    pub(super) fn new(cx: &Context<'_>) -> Self {
+        let updates = unarrived(cx).filter(|(service, release)| {
+            is_update(*release) && release.state() == ReleaseState::UnderWay && error(cx, service, *release).is_none()
+        });
+        let open = updates.map(|(service, _)| (service.name().clone(), service.spec.clone())).collect();
+        Self { open, errors: BTreeMap::new() }
+    }
+
+    pub(super) fn is_open(&self) -> bool {
+        !self.open.is_empty()
+    }
+
+    /// Whether the update of one of these parts' services has failed on a copy.
+    pub(super) fn has_error(&self, parts: &Parts) -> bool {
+        parts.iter().filter_map(Part::service).any(|name| self.errors.contains_key(name))
+    }
+
+    /// Notes why the tasks of these specs fail on a copy. A fault is not the release's error.
+    pub(super) fn observe(&mut self, copy: &Context<'_>) {
+        for (name, spec) in self.open.clone() {
+            let Some(service) = copy.service(&name) else { continue };
+            let Some(release) = copy.release(service) else { continue };
+            if release.record().is_none_or(|record| record.spec.task.api != spec.task.api) {
+                continue;
+            }
+            // A task may also fail after its update has completed.
+            let late = || service::task_findings(copy, service, &|task| task.spec.api == spec.task.api).into_iter();
+            if let Some(finding) =
+                diagnosed(copy, service, release).filter(is_own_error).or_else(|| late().find(is_own_error))
+            {
+                self.note(&name, finding.cause);
+            }
+        }
+    }
+
+    /// Notes the errors that are new on a copy that was left alone, such as requests that the new tasks refuse.
+    pub(super) fn compare(&mut self, now: &Assessment, later: &Assessment) {
+        for entry in later.ranked.iter().chain(&later.probed) {
+            if is_own_error(&entry.finding) && !now.has(&entry.subject, &entry.finding) {
+                self.note(&entry.subject, entry.finding.cause.clone());
+            }
+        }
+    }
+
+    fn note(&mut self, service: &str, error: Text) {
+        if let Some((name, _)) = self.open.remove_entry(service) {
+            self.errors.insert(name, error);
+        }
+    }
+}
+
+fn is_own_error(finding: &Finding) -> bool {
+    finding.severity == Severity::Error
+        && finding.level != Some(Level::Changing)
+        && finding.faults.is_empty()
+        && !finding.is("cause_last_hop")
+}
+
+fn unarrived<'c, 'a>(cx: &'c Context<'a>) -> impl Iterator<Item = (&'a Service, Release<'a>)> + use<'c, 'a> {
+    let releases = cx.services().filter_map(|service| Some((service, cx.release(service)?)));
+    releases.filter(|(_, release)| release.state() != ReleaseState::Arrived)
+}
+
+/// Whether a release replaces tasks, unlike the creation or the scaling of a service.
+fn is_update(release: Release<'_>) -> bool {
+    let Some(record) = release.record() else { return false };
+    record.replaced.as_ref().is_some_and(|old| old.task.api != record.spec.task.api)
+        || release.state().has_failed()
+        || release.rollout().is_running()
+        || release.has_outdated_task()
+}
+
+/// What the rules say about the task that has stopped a release or holds it up.
+pub(super) fn diagnosed(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<Finding> {
+    let task = release.failed_task(cx.world)?;
+    let finding = match task.status.state {
+        TaskState::Pending => service::task_findings(cx, service, &|other| other.id == task.id).pop()?,
+        _ => failure::diagnose(cx, service, task)?,
+    };
+    (finding.severity == Severity::Error).then_some(finding)
+}
+
+/// The error of a release, in Docker's words if no rule knows it.
+fn error(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<Text> {
+    if let Some(finding) = diagnosed(cx, service, release) {
+        return Some(finding.cause);
+    }
+    // The rules about placement ask the leader's scheduler.
+    let is_blocked = cx.leader.is_none() && release.failed_task(cx.world)?.status.state == TaskState::Pending;
+    if !release.state().has_failed() && !is_blocked {
+        return None;
+    }
+    Some(t!(answer_sentence, text = release.error(cx.world)?))
+}
+
+/// "The update of web", with its new image or else the settings that it changes.
+fn title(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Text {
+    let rollback = release.record().is_some_and(|record| record.is_rollback);
+    let title = t!(change_release, service = service.name(), rollback);
+    let Some(record) = release.record() else { return title };
+    let image = change::image_name(&record.spec);
+    if record.replaced.as_ref().is_some_and(|old| change::image_name(old) != image) {
+        return t!(change_release_to, release = title, image);
+    }
+    let settings = cx.world.env.edits().find_map(|edit| match &edit.what {
+        Edited::Service { old, new } if new.id == service.id && new.spec.api == record.spec.api => {
+            Some(change::settings(cx, edit, [old, new]))
+        }
+        _ => None,
+    });
+    Text::join([title, settings.unwrap_or_default().into()], "")
+}
+
+/// Whether a message has a service, or one of its tasks, as an argument.
+fn names(text: &Text, service: &str) -> bool {
+    let values = ["name", "service", "task"].into_iter().filter_map(|key| argument(text, key));
+    values.map(Text::to_string).any(|value| value == service || value.starts_with(&format!("{service}.")))
+}
+
+/// Whether a finding has an error of a service. It may name another of its tasks or nodes.
+fn has_error(finding: &Finding, service: &str, error: &Text) -> bool {
+    finding.cause == *error
+        || (finding.is(message_id(error))
+            && names(&finding.cause, service) == names(error, service)
+            && !finding.is("answer_sentence"))
+}
+
+/// Whether a finding says that a service's release has not arrived, or that its problem began with it.
+fn has_status(finding: &Finding, service: &str) -> bool {
+    let mut statuses = finding.lead.iter().chain([&finding.cause]).filter(|text| STATUSES.contains(&message_id(text)));
+    statuses.any(|status| names(status, service) || names(&finding.cause, service))
+}
+
+/// Adds what neither a finding about `subject` nor the `listed` ones say about the releases that have not arrived.
+pub(super) fn mention(
+    cx: &Context<'_>,
+    (subject, mut finding): (&str, Finding),
+    listed: &[&Finding],
+    forecast: &Forecast,
+) -> Finding {
+    let (mut failed, mut under_way) = (Vec::new(), Vec::new());
+    for (service, release) in unarrived(cx) {
+        // With a leader, the rules report a service that has never started.
+        if !is_update(release) && cx.leader.is_some() {
+            continue;
+        }
+        let name = service.name();
+        let release_title = title(cx, service, release);
+        let shown = || listed.iter().copied().chain([&finding]);
+        let is_named = shown().any(|own| has_status(own, name));
+        let error = error(cx, service, release);
+        if error.is_some() || release.state().has_failed() {
+            let is_blamed = finding.change.as_ref().is_some_and(|change| names(change, name));
+            let status =
+                (is_update(release) && !is_named && !is_blamed).then(|| failure_status(release, release_title));
+            let is_cause = error.as_ref().is_some_and(|error| has_error(&finding, name, error));
+            let error = error.filter(|error| !shown().any(|own| has_error(own, name, error)));
+            if is_cause && finding.change.is_none() {
+                finding.change = status;
+            } else if status.is_some() || error.is_some() {
+                failed.push((name, Text::join(status.into_iter().chain(error), " ")));
+            }
+            continue;
+        }
+        if !is_update(release) {
+            continue;
+        }
+        let leads = is_step_of(cx, (subject, &finding), name);
+        match forecast.errors.get(name) {
+            Some(error) if leads => {
+                finding.evidence.insert(0, Line::Detail(finding.summary()));
+                finding.change = Some(t!(change_fails_on_copy, release = release_title));
+                (finding.lead, finding.cause) = (None, error.clone());
+            }
+            Some(error) => {
+                failed.push((name, Text::join([&t!(change_fails_on_copy, release = release_title), error], " ")));
+            }
+            None if is_named => {}
+            None if leads && finding.change.is_none() => {
+                finding.change = Some(t!(change_under_way, release = release_title));
+            }
+            None => under_way.push((name, release_title)),
+        }
+    }
+    let further = failed.split_off(failed.len().min(MAX_ERRORS));
+    finding.releases.extend(failed.into_iter().map(|(_, sentence)| sentence));
+    if !further.is_empty() {
+        finding.releases.push(t!(change_more_failed, services = some_of(further.iter().map(|(name, _)| name))));
+    }
+    finding.releases.extend(match &under_way[..] {
+        [] => None,
+        [(_, release)] => Some(t!(change_under_way, release)),
+        several => Some(t!(change_several_under_way, services = some_of(several.iter().map(|(name, _)| name)))),
+    });
+    finding
+}
+
+/// Whether a finding only describes the present step of a service's update, which then says more. Under a failed check,
+/// that step is the answer.
+fn is_step_of(cx: &Context<'_>, (subject, finding): (&str, &Finding), service: &str) -> bool {
+    let is_about_service = subject == service || subject.starts_with(&format!("{service}."));
+    is_about_service
+        && finding.level == Some(Level::Changing)
+        && finding.faults.is_empty()
+        && cx.focus.subjects.is_empty()
+}
+
+fn failure_status(release: Release<'_>, title: Text) -> Text {
+    match release.state() {
+        ReleaseState::Paused => t!(change_paused, release = title),
+        ReleaseState::RolledBack => t!(change_rolled_back, release = title),
+        ReleaseState::UnderWay | ReleaseState::Arrived => t!(change_failing, release = title),
+    }
+}
