@@ -191,8 +191,14 @@ fn release_state(lab: &Lab) -> Option<&'static str> {
     names.find(|name| lab.check(&format!(r#"services["web"].release == "{name}""#)).is_ok())
 }
 
+/// Whether Docker lists a task of `web` that failed by itself. A dead node can stop a release before one does.
+fn has_failed_task(lab: &Lab) -> bool {
+    let Ok(tasks) = lab.clone().run("docker service ps --no-trunc web") else { return true };
+    ["non-zero exit (1)", "unhealthy", "Rejected"].iter().any(|error| tasks.contains(error))
+}
+
 /// The answer says of a release what its state and its kind allow, and no less.
-fn check_sentence(case: &Case, state: &str, answer: &Explanation) -> Result<(), String> {
+fn check_sentence(case: &Case, lab: &Lab, state: &str, answer: &Explanation) -> Result<(), String> {
     let under_way = states(answer, &["change_under_way", "change_fails_on_copy", "cause_under_way"]);
     let paused = states(answer, &["change_paused", "cause_update_paused", "cause_update_paused_by"]);
     let rolled_back = states(answer, &["change_rolled_back", "cause_rolled_back"]);
@@ -207,7 +213,7 @@ fn check_sentence(case: &Case, state: &str, answer: &Explanation) -> Result<(), 
         "arrived" => true,
         "under_way" => under_way || has_error,
         _ if case.kind == Release::Sound => paused || rolled_back,
-        _ => has_error,
+        _ => has_error || (states(answer, &["release_task_stopped"]) && !has_failed_task(lab)),
     };
     let is_unexplained =
         case.kind != Release::Sound && !has_error && repair(answer).is_some_and(|line| line.contains("rollback"));
@@ -222,7 +228,7 @@ fn follow(case: &Case, (mut lab, state): (Lab, &str), answers: &mut Vec<Explanat
         if states(&answer, &["trial_worse", "trial_failed"]) {
             return Err("it advises against a repair".to_owned());
         }
-        check_sentence(case, release_state(&lab).unwrap_or(state), &answer)?;
+        check_sentence(case, &lab, release_state(&lab).unwrap_or(state), &answer)?;
         let Some(line) = repair(&answer) else {
             return check_restored(&lab).map_err(|problem| format!("it has no repair, but {problem}"));
         };

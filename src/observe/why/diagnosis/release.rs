@@ -16,6 +16,8 @@ use std::sync::Arc;
 
 /// Maximum number of releases whose errors an answer adds.
 const MAX_ERRORS: usize = 3;
+/// Maximum number of tasks that are examined for the error of one release.
+const MAX_TASKS: usize = 8;
 
 /// The leads and causes which say that a release has not arrived.
 const STATUSES: [&str; 7] = [
@@ -109,14 +111,15 @@ fn is_update(release: Release<'_>) -> bool {
         || release.has_outdated_task()
 }
 
-/// What the rules say about the task that has stopped a release or holds it up.
+/// What the rules say about the task that has stopped a release or holds it up. If a fault ended that one, another may
+/// still show the release's own error.
 pub(super) fn diagnosed(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<Finding> {
-    let task = release.failed_task(cx.world)?;
-    let finding = match task.status.state {
-        TaskState::Pending => service::task_findings(cx, service, &|other| other.id == task.id).pop()?,
-        _ => failure::diagnose(cx, service, task)?,
-    };
-    (finding.severity == Severity::Error).then_some(finding)
+    let tasks = [release.failed_task(cx.world)?].into_iter().chain(release.troubled_tasks());
+    let mut findings = tasks.take(MAX_TASKS).filter_map(|task| match task.status.state {
+        TaskState::Pending => service::task_findings(cx, service, &|other| other.id == task.id).pop(),
+        _ => failure::diagnose(cx, service, task),
+    });
+    findings.find(|finding| finding.severity == Severity::Error)
 }
 
 /// The error of a release, in Docker's words if no rule knows it.
@@ -158,10 +161,15 @@ fn names(text: &Text, service: &str) -> bool {
 
 /// Whether a finding has an error of a service. It may name another of its tasks or nodes.
 fn has_error(finding: &Finding, service: &str, error: &Text) -> bool {
-    finding.cause == *error
-        || (finding.is(message_id(error))
-            && names(&finding.cause, service) == names(error, service)
-            && !finding.is("answer_sentence"))
+    finding.lead.iter().chain([&finding.cause]).any(|text| is_error(text, service, error))
+}
+
+fn is_error(text: &Text, service: &str, error: &Text) -> bool {
+    match text {
+        Text::Joined(parts, _) => parts.iter().any(|part| is_error(part, service, error)),
+        _ if message_id(error) == "answer_sentence" => text == error,
+        _ => message_id(text) == message_id(error) && names(text, service) == names(error, service),
+    }
 }
 
 /// Whether a finding says that a service's release has not arrived, or that its problem began with it.
