@@ -14,6 +14,7 @@ use crate::session::{
     self, Input, MODEL, Observed, Pacer, Recording, Session, TerminalId, Timeline, is_read_only_line,
 };
 use crate::swarm::rules::Rules;
+use crate::swarm::store::State;
 use std::sync::Arc;
 
 /// How often a query is repeated while a step waits for a slower model.
@@ -51,6 +52,12 @@ fn may_need_other_why(recording: &Recording, flow: &Flow) -> bool {
     !Rules::of_model(&recording.model).why_has_one_answer
         && flow.phase() == Phase::Works
         && flow.evaluator().is_some_and(|evaluator| evaluator.missed_why)
+}
+
+/// Whether the recording's own model has read `release` differently, which no event shows.
+fn needs_earlier_releases(recording: &Recording, session: &Session) -> bool {
+    !Rules::of_model(&recording.model).scaling_keeps_failed_release
+        && session.world().last_committed().is_some_and(State::has_scaled_failed_release)
 }
 
 impl Restored {
@@ -97,6 +104,7 @@ impl Restored {
                 // The events are the same, but that model may have judged them by other rules.
                 Ok((_, Some(flow))) if !same_model && (flow.missed_step || flow.phase() == Phase::Broken) => {}
                 Ok((_, Some(flow))) if may_need_other_why(recording, &flow) => {}
+                Ok((session, Some(_))) if needs_earlier_releases(recording, &session) => {}
                 Ok((session, Some(flow))) if same_setup && flow.foul.is_none() => {
                     return Ok(Self { session, flow, remarks });
                 }
@@ -238,7 +246,8 @@ impl Restored {
     }
 }
 
-/// Sets up a lesson for the replay of a recording. Bad links, registries, clocks and disks in its setup behave as they did when the attempt began.
+/// Sets up a lesson for the replay of a recording. Bad links, registries, clocks and disks in its setup behave as they
+/// did when the attempt began.
 fn open_setup(recording: &Recording, start_index: usize, lesson: &Arc<Lesson>) -> Result<(Timeline, Guide), String> {
     let inputs = &recording.inputs[..start_index];
     // The student's terminal is the last one opened before the lesson begins.

@@ -13,6 +13,8 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Releases {
     of_service: Table<ServiceKey, Arc<ReleaseRecord>>,
+    /// Whether a scaling has ever left a failed release in place.
+    has_kept_failure: bool,
 }
 
 /// A request that created, updated or rolled back a service. Jobs have none. A scaling does not replace a failed one.
@@ -44,6 +46,11 @@ pub(crate) struct UpdateFailure {
 impl State {
     pub(crate) fn release_record(&self, service: ServiceKey) -> Option<&Arc<ReleaseRecord>> {
         self.releases.of_service.get(service)
+    }
+
+    /// Whether a service was ever scaled after its release had failed. Before model 1.12, that cleared the failure.
+    pub(crate) fn has_scaled_failed_release(&self) -> bool {
+        self.releases.has_kept_failure
     }
 
     /// The services whose record differs from that in `known`, which is then brought up to date.
@@ -82,14 +89,18 @@ impl State {
         // A request keeps the spec that it replaces, whereas an updater's rollback discards it.
         let is_request = has_new_spec && (old.is_none() || new.previous_spec.is_some());
         // The control API shares the task's spec only if the request is a scaling.
-        let is_scaling = old.is_some_and(|old| Arc::ptr_eq(&old.spec.task, &new.spec.task));
+        let is_rollback = state == Some(UpdateState::RollbackStarted);
+        let is_scaling = !is_rollback && old.is_some_and(|old| Arc::ptr_eq(&old.spec.task, &new.spec.task));
+        let keeps_failure =
+            is_request && is_scaling && self.release_record(new.key).is_some_and(|it| it.failure.is_some());
+        self.releases.has_kept_failure |= keeps_failure;
         let mut record = match self.release_record(new.key) {
-            Some(record) if !is_request || (is_scaling && record.failure.is_some()) => ReleaseRecord::clone(record),
+            Some(record) if !is_request || keeps_failure => ReleaseRecord::clone(record),
             _ => ReleaseRecord {
                 spec: new.spec.clone(),
                 replaced: old.map(|old| old.spec.clone()),
                 requested_at: new.meta.updated_at,
-                is_rollback: state == Some(UpdateState::RollbackStarted),
+                is_rollback,
                 has_converged: false,
                 failure: None,
             },
