@@ -7,6 +7,8 @@ use super::pattern::find;
 use super::rules::only_looks;
 use super::verdicts::send_requests;
 use crate::support::full_run;
+use crate::support::sandbox::Sandbox;
+use serde_json::Value;
 use swarmlab::Lab;
 use swarmlab::engine::{Seed, Stream};
 use swarmlab::observe::why::Explanation;
@@ -127,6 +129,19 @@ impl Case {
         }
     }
 
+    /// A strict scenario that checks nothing about the release. Nor does it declare an image faulty, which would excuse it.
+    fn scenario(&self, has_faults: bool) -> String {
+        let mut steps = self.steps();
+        steps.retain(|line| has_faults || !self.faults.contains(line));
+        let script = [&self.setup[1..], &steps].concat().join("\n").replace("nginx:1.27", "alpine");
+        format!(
+            "format = 1\nname = 'combined'\nseed = {}\nduration = '8m'\nstrict = true\n\
+             cluster = {{ managers = 3, workers = 3 }}\nexpect = [{{ at = '1s', check = 'raft.quorum' }}]\n\
+             [[step]]\nat = '0s'\nrun = '''\n{script}'''\n",
+            self.seed
+        )
+    }
+
     fn has_lost_quorum(&self) -> bool {
         self.faults.iter().any(|line| line.starts_with("kill m"))
     }
@@ -238,6 +253,25 @@ fn follow(case: &Case, (mut lab, state): (Lab, &str), answers: &mut Vec<Explanat
     Err("it still has advice".to_owned())
 }
 
+/// A broken release fails a strict run with and without the faults. A sound one gets no warning in either.
+fn check_verdicts(case: &Case) -> Result<(), String> {
+    let sandbox = Sandbox::empty(&format!("why-combined-{}", case.seed));
+    for has_faults in [false, true] {
+        sandbox.write("s.toml", &case.scenario(has_faults));
+        let result = sandbox.run("run s.toml --json -", "");
+        let report: Value = result.stdout.parse().map_err(|_| result.stderr)?;
+        let is_warned = report["warnings"].as_array().unwrap().iter().any(|it| it["kind"] == "failed_release");
+        // Without a quorum, Docker refuses the update, and its step fails instead.
+        let is_refused = has_faults && case.order == Order::FaultsFirst && case.has_lost_quorum();
+        let is_broken = case.kind != Release::Sound;
+        let status = i32::from(is_broken || is_refused);
+        if result.status != Some(status) || (!is_refused && is_warned != is_broken) {
+            return Err(format!("{}{} {}", case.scenario(has_faults), report["warnings"], report["notes"]));
+        }
+    }
+    Ok(())
+}
+
 /// The rows that a text takes at 80 columns.
 pub fn rows(text: &str) -> usize {
     text.lines().map(|line| line.chars().count().div_ceil(80)).sum()
@@ -254,9 +288,10 @@ fn seeds() -> Vec<u64> {
 
 #[test]
 #[ignore = "slow"]
-fn following_why_recovers_from_a_release_beside_faults() {
+fn a_release_beside_faults_gets_its_verdict_and_following_why_recovers() {
     let (mut lengths, mut failures) = (Vec::new(), Vec::new());
     for case in seeds().into_iter().map(Case::draw) {
+        failures.extend(check_verdicts(&case).err());
         let (start, state) = case.lab();
         for delay in DELAYS {
             let mut lab = start.clone();
