@@ -88,11 +88,8 @@ impl State {
         }
         // A request keeps the spec that it replaces, whereas an updater's rollback discards it.
         let is_request = has_new_spec && (old.is_none() || new.previous_spec.is_some());
-        // The control API shares the task's spec only if the request is a scaling.
         let is_rollback = state == Some(UpdateState::RollbackStarted);
-        let is_scaling = !is_rollback && old.is_some_and(|old| Arc::ptr_eq(&old.spec.task, &new.spec.task));
-        let keeps_failure =
-            is_request && is_scaling && self.release_record(new.key).is_some_and(|it| it.failure.is_some());
+        let keeps_failure = is_request && !is_rollback && old.is_some_and(|old| self.scales_failed_release(old, new));
         self.releases.has_kept_failure |= keeps_failure;
         let mut record = match self.release_record(new.key) {
             Some(record) if !is_request || keeps_failure => ReleaseRecord::clone(record),
@@ -112,6 +109,15 @@ impl State {
         }
         record.has_converged = !has_rollout(new) && (record.has_converged || self.is_delivered(new, &record));
         self.releases.of_service.put(new.key, Arc::new(record));
+    }
+
+    /// Whether a request only scales a service whose release has failed. One that changes nothing resumes a paused update.
+    fn scales_failed_release(&self, old: &Service, new: &Service) -> bool {
+        let Some(failure) = self.release_record(new.key).and_then(|record| record.failure.as_ref()) else {
+            return false;
+        };
+        // The control API shares the task's spec only if at most the replica count changes.
+        Arc::ptr_eq(&old.spec.task, &new.spec.task) && (failure.rolled_back || old.spec.mode != new.spec.mode)
     }
 
     /// Follows the start of a task, which must have been applied.

@@ -347,14 +347,16 @@ fn a_scaling_does_not_clear_a_failed_release() {
     }
     sandbox.edit("autoscaler.toml", r#"== "arrived""#, r#"== "rolled_back""#);
     sandbox.ok("run autoscaler.toml", "");
-    let scalings =
-        ["docker service scale -d web=3", "docker service update -d --replicas 0 web", "docker service scale -d web=1"];
-    for (action, state) in [("rollback", "rolled_back"), ("pause", "paused")] {
-        for scaling in scalings {
-            let check = check(&format!(r#"services["web"].release == "{state}""#));
-            sandbox.write("s.toml", &format!("{RELEASE}\n{}{check}", step("70s", scaling)));
-            sandbox.ok(&format!("run s.toml --strict --set action={action}"), "");
-        }
+    for (action, state, scaling) in [
+        ("rollback", "rolled_back", "scale -d web=3"),
+        ("rollback", "rolled_back", "scale -d web=1"),
+        ("rollback", "rolled_back", "update -d --replicas 0 web"),
+        ("pause", "paused", "scale -d web=3"),
+        ("pause", "paused", "update -d --replicas 0 web"),
+    ] {
+        let check = check(&format!(r#"services["web"].release == "{state}""#));
+        sandbox.write("s.toml", &format!("{RELEASE}\n{}{check}", step("70s", &format!("docker service {scaling}"))));
+        sandbox.ok(&format!("run s.toml --strict --set action={action}"), "");
     }
 }
 

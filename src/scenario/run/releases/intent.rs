@@ -14,7 +14,7 @@ use crate::scenario::warning::WarningKind;
 use crate::scenario::{EndCondition, OutputRule, Plan};
 use crate::session::TerminalId;
 use crate::swarm::daemon::image::tagged;
-use crate::swarm::object::ServiceSpec;
+use crate::swarm::object::{ServiceSpec, UpdateState};
 
 /// What Docker says of a rollback, or of an update that it has given up on.
 const FAILED_STATUSES: [&str; 9] = [
@@ -147,7 +147,7 @@ impl Intent<'_> {
             let revised = differences(&later.replaced, &later.record.spec);
             let is_correction = !changed.is_disjoint(&revised) || later.record.spec.api == update.replaced.api;
             // What follows a pause is built on the release's spec.
-            let is_resumption = release.state == ReleaseState::Paused && later.has_new_tasks();
+            let is_resumption = release.state == ReleaseState::Paused && has_completed(later);
             match &later.missed {
                 None if later.delivery == Delivery::Complete && (is_correction || is_resumption) => return true,
                 Some(missed) if missed.is_progressing && !missed.has_trouble() => return is_correction,
@@ -225,6 +225,11 @@ impl Intent<'_> {
             .iter()
             .any(|output| (matches_status || rule.fits(output)) && !rule.fits(&without_status(output, release)))
     }
+}
+
+/// Whether Swarm has run an update to its end. A request without anything to replace gets no status.
+fn has_completed(update: &Update) -> bool {
+    update.service.update_status.as_ref().is_some_and(|status| status.state == UpdateState::Completed)
 }
 
 fn in_rerun(release: &MissedRelease) -> String {
