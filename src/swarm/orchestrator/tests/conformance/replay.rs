@@ -232,7 +232,8 @@ impl<'a> Replay<'a> {
 
     fn update(&mut self, step: &Value, service: &str, spec: api::ServiceSpec, rollback: bool) {
         let version = self.world.service(service).meta.version;
-        let result = self.request(|tx, _| services::update(service, version, &spec, rollback, tx));
+        let kind = if rollback { services::UpdateKind::Rollback } else { services::UpdateKind::Edit };
+        let result = self.request(|tx, _| services::update(service, version, &spec, kind, tx));
         self.record_result(step, result);
     }
 
