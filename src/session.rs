@@ -78,6 +78,9 @@ pub use prompt::{Prompt, greeting, localized_greeting};
 pub use read_only::{is_immediate, is_known_line, is_read_only_line};
 pub(crate) use read_only::{is_read_only_program, lets_time_pass};
 pub(crate) use reboot::REBOOT_OUTAGE;
+#[cfg(feature = "native")]
+pub(crate) use recording::experiment::MAX_EMBEDDED_BYTES;
+pub(crate) use recording::experiment::{ExperimentSetup, ScenarioRun, ScenarioSource, Sides};
 pub use recording::{
     Entry, Input, MAX_RECORDING_BYTES, MODEL, Mark, Moment, RECORDING_HEAD, Recording, RecordingError,
 };
@@ -124,6 +127,8 @@ pub struct Session {
     start: Arc<WorldConfig>,
     inputs: Arc<Vec<Entry>>,
     marks: Arc<Vec<Mark>>,
+    /// Up to date only in the present of a timeline, since a replay does not rebuild it.
+    experiment_setup: Arc<ExperimentSetup>,
     saves: Vec<saves::Save>,
     /// A recent checkpoint, from which `why` replays instead of from the start.
     nearby_checkpoint: Option<Arc<Session>>,
@@ -216,6 +221,7 @@ impl Session {
             start: Arc::new(config.clone()),
             inputs: Arc::default(),
             marks: Arc::default(),
+            experiment_setup: Arc::default(),
             saves: Vec::new(),
             nearby_checkpoint: None,
             command_log: command_log::CommandLog::default(),
@@ -252,11 +258,12 @@ impl Session {
 
     /// Returns a recording that reproduces this session: its initial configuration, its inputs and its current moment.
     pub fn recording(&self) -> Recording {
+        let setup = self.experiment_setup.to_marks(self.moment(), self.position());
         Recording {
             model: MODEL.into(),
             start: self.start.clone(),
             inputs: self.imports.redact(&self.inputs),
-            marks: self.marks.clone(),
+            marks: Arc::new(self.marks.iter().cloned().chain(setup).collect()),
             end: self.moment(),
             fingerprint: Some(self.world.env.kernel.fingerprint()),
         }

@@ -47,6 +47,7 @@ mod pane;
 pub(crate) mod questions;
 mod sandbox;
 mod scheduling;
+mod score_file;
 mod search;
 mod series;
 pub mod snapshot;

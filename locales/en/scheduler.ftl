@@ -18,7 +18,7 @@ scheduler_no_tasks = No tasks. Create a service with --reserve-cpu or --reserve-
 scheduler_metrics_title = Metrics so far
 scheduler_metric_details = This value covers one seed, from the start of the run to the displayed time. `swarmlab docs comparisons` defines the metrics, and `swarmlab compare` tests whether a difference is noise.
 scheduler_picker_title = Run { $side } with (Tab: choose for { $other })
-scheduler_picker_score = Write your own CEL score as `policy NAME = SCORE`; the highest wins. `help policy` lists the fields. Use `;` to add a `rebalance` command.
+scheduler_picker_score = Write a CEL score as `policy NAME = SCORE`, or name a FILE.cel; the highest wins. `help policy` lists the fields. Use `;` to add a `rebalance` command.
 scheduler_picker_keys = Up/Down choose  Ctrl-U clear  Enter rerun  Esc cancel
 scheduler_prompt_as_typed = The prompt still shows the session as you typed it, which is now neither A nor B.
 scheduler_rerun_started = Commands and faults now apply to both runs. { $key } runs 30 seeds, and Esc closes.
@@ -86,13 +86,22 @@ seeds_title = Comparison over { $count } seeds
 seeds_progress = Finished { $finished } of { $count } seeds
 seeds_legend = A row has the mean of A → that of B, then the difference with its 95 % confidence interval (±). Without ±, every seed had the same difference.
 seeds_repeat = This command gives the same figures, and the full report:
-seeds_repeat_session = Every seed repeats the commands of this session at the same times. Press { $key } to save them as { $file }. This command then gives the same figures, and the full report:
 seeds_keys_running = Esc cancel
 seeds_keys = { $key } copy the command  Esc close
 seeds_no_comparison = Choose a second policy first: press { $view } and then { $key }.
-seeds_policy_changes = The scheduling of { $side } changes during the run, so it is not one policy. Set the changed settings for both sides in the policy dialog.
-seeds_no_scenario = This session cannot be run with other seeds: { $reason }
-seeds_overridden = A script changes the scheduling of { $policy } during the run, so the results would not describe it.
+seeds_repeat_session = Press { $key } to save the session as { $file }. This command then gives the same figures, and the full report:
+seeds_no_scenario = The scenario of this session is invalid, so it cannot be run with other seeds: { $reason }
+seeds_runs_scenario = Each seed runs { $scenario } anew.
+seeds_runs_continued = Each seed runs { $scenario } anew, and then repeats your commands until { $end }.
+seeds_runs_forked = Each seed runs { $scenario } anew and stops it at { $fork }, where you forked. Its later steps, its checks and its measures are left out. Your commands are then repeated until { $end }.
+seeds_runs_session = Each seed repeats your commands at the same times, until { $end }.
+seeds_runs_frozen = The recording holds no scenario, so no workload or fault can be drawn anew. Each seed repeats the same commands at the same times, until { $end }.
+seeds_trace_too_large = The scenario's CSV files are too large for { $file }. The command therefore repeats the workload and faults of one seed, and gives other figures.
+comparison_invalid_side = The saved policy of { $side } is invalid: { $error }
+comparison_no_score_file = no such file on your computer or on this host of the lab
+export_frozen_draw = The steps are one draw of { $scenario }: every seed will repeat the workload and faults of seed { $seed }.
+export_pasted_id = `{ $line }` has a token or an ID that only seed { $seed } knows.
+export_use_recording = To compare policies with other seeds, give `swarmlab compare` a recording (`save NAME.rec`).
 
 ## The notes below the nodes
 

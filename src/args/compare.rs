@@ -10,9 +10,9 @@ use std::path::PathBuf;
 #[derive(Debug, clap::Args)]
 #[command(after_help = policy_help())]
 pub struct CompareArgs {
-    /// Scenario file, or the name of a built-in scenario.
+    /// Scenario file, the name of a built-in scenario, or a recording.
     pub file: PathBuf,
-    /// A policy to compare; give at least two, or use --vary. The first is the baseline. A question of the Policy lab has two by default.
+    /// A policy to compare; give at least two, or use --vary. The first is the baseline. The default is the two sides of a recording or of a question of the Policy lab.
     #[arg(long = "policy", value_name = "POLICY")]
     pub policies: Vec<String>,
     /// Run with each value of a key or a [vars] entry; repeat it for a grid. The first key is the horizontal axis.

@@ -18,6 +18,7 @@ use crate::swarm::world::WorldConfig;
 use crate::tui::config::Config;
 use crate::tui::keymap::Action;
 use crate::tui::messages::Messages;
+use crate::tui::questions;
 use crate::tui::view::VIEWS;
 use crate::tui::{Lab, Sandbox};
 
@@ -51,7 +52,7 @@ impl Opener<'_> {
                 let plan = scenario.insert(content::scenario(&name, files, embedded)?);
                 // As on the command line, a built-in scenario goes by its name.
                 plan.path = name;
-                (replay(&run(plan, seed)?, courses, *locale)?, store.open_lab(None))
+                (replay(&questions::record(plan, parse_seed(seed)?), courses, *locale)?, store.open_lab(None))
             }
             _ if seed.is_some() => return Err(Problem::new("fixed_seed", "")),
             Source::Sandbox | Source::Traffic => new(Sandbox::Swarm),

@@ -240,6 +240,9 @@ impl Running {
                 Some(stem) => scenario::write::scenario(&recording, stem),
                 None => Ok(recording.to_text()),
             };
+            if text.is_ok() && name.ends_with(".toml") {
+                scenario::write::seed_notices(&recording).iter().for_each(|notice| self.lab.print_notice(notice));
+            }
             self.lab.report_save(&name, text.map(|text| files.push((name.clone(), text))));
         }
         files

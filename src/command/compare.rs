@@ -1,20 +1,25 @@
-//! `swarmlab compare`: runs a scenario under several policies or parameter values, and reports the differences.
+//! `swarmlab compare`: runs a scenario or a recording under several policies or parameter values, and reports the
+//! differences.
+
+mod recording;
 
 use super::merge::{Part, TOO_OLD_FOR_STRICT};
 use super::tables::TableRequest;
 use super::workers::{INTERRUPTED, Next, Workers};
 use super::{github, scenarios};
 use crate::args::{CompareArgs, MergeArgs};
+use crate::engine::Duration;
 use crate::engine::limits::LINE_BYTES;
 use crate::observe::nearest;
 use crate::predicate::ConditionError;
 use crate::report::compare as report;
-use crate::scenario::compare::{Candidate, Comparison, Grid};
+use crate::scenario::compare::{Candidate, Comparison, Experiment, Grid, Sample};
 use crate::scenario::{MAX_GRID_RUNS, MAX_PROBLEMS_SHOWN, Override, Plan, Problem, ScenarioErrors};
 use crate::session::rerun::Pinned;
 use crate::session::scheduling::scheduling_changes;
 use crate::session::scheduling::{POLICIES, blocking_order, named_order, order_of, score_line, unknown_order};
 use crate::swarm::scheduler::QueueOrder;
+use crate::swarm::world::World;
 use crate::tui::questions::Question;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -30,11 +35,44 @@ pub fn compare(args: &CompareArgs) -> u8 {
     })
 }
 
-fn run(args: &CompareArgs) -> Result<u8, String> {
+/// What is run with each seed and policy.
+enum Subject {
+    /// The scenario at each point of the grid.
+    Plans(Vec<Plan>),
+    Session(Box<Experiment>),
+}
+
+impl Subject {
+    fn duration(&self, point: usize) -> Duration {
+        match self {
+            Self::Plans(plans) => plans[point].duration,
+            Self::Session(experiment) => experiment.duration(),
+        }
+    }
+
+    fn measure(
+        &self,
+        point: usize,
+        policy: &Candidate,
+        seed: u64,
+        observer: &mut dyn FnMut(&World),
+    ) -> Result<Sample, String> {
+        match self {
+            Self::Plans(plans) => policy.measure_observed(&plans[point], seed, observer),
+            Self::Session(experiment) => experiment.measure(policy, seed, observer),
+        }
+    }
+}
+
+/// Returns the scenario and its comparison without results. The files that it reads are added to `inputs`.
+fn prepare<'a>(
+    args: &'a CompareArgs,
+    inputs: &mut Vec<PathBuf>,
+) -> Result<(Subject, Comparison, TableRequest<'a>), String> {
     let grid = Grid::new(args.vary.clone(), &args.overrides.set)?;
     let plans = plans(args, &grid)?;
-    let mut inputs: Vec<PathBuf> = plans.iter().flat_map(|plan| scenarios::input_files(&args.file, plan)).collect();
-    let policies = candidates(&policy_arguments(args, &plans[0]), &mut inputs)?;
+    inputs.extend(plans.iter().flat_map(|plan| scenarios::input_files(&args.file, plan)));
+    let policies = candidates(&policy_arguments(args, &plans[0]), inputs)?;
     let variants = plans.len() * policies.len();
     if variants < 2 {
         return Err("a comparison needs at least two policies, as in --policy swarm --policy binpack, or --vary".into());
@@ -45,18 +83,34 @@ fn run(args: &CompareArgs) -> Result<u8, String> {
             "this grid needs {runs} runs; at most {MAX_GRID_RUNS} are allowed; use fewer values or seeds"
         ));
     }
+    let mut comparison = Comparison::new(&plans[0], &policies, args.seeds, args.shard);
+    comparison.vary(grid, &plans)?;
+    let tables = TableRequest::new(&args.tables, &plans)?;
+    Ok((Subject::Plans(plans), comparison, tables))
+}
+
+fn run(args: &CompareArgs) -> Result<u8, String> {
+    let mut inputs = Vec::new();
+    let (subject, mut comparison, tables) = if scenarios::is_recording_file(&args.file) {
+        recording::prepare(args, &mut inputs)?
+    } else {
+        prepare(args, &mut inputs)?
+    };
     let outputs = [&args.json, &args.csv, &args.report];
     if outputs.into_iter().flatten().filter(|path| is_stdout(path)).count() > 1 {
         return Err("only one report can be printed with `-`; give the others file names".into());
     }
-    let mut comparison = Comparison::new(&plans[0], &policies, args.seeds, args.shard);
-    comparison.vary(grid.clone(), &plans)?;
     comparison.chart_only(&args.metrics)?;
-    let tables = TableRequest::new(&args.tables, &plans)?;
     if !super::output::check_reports(&[&outputs[..], &args.tables.paths()].concat(), &inputs) {
         return Ok(2);
     }
-    warn_of_policy_steps(&plans, &args.policies);
+    if let Subject::Plans(plans) = &subject {
+        warn_of_policy_steps(plans, &args.policies);
+    }
+    let name = comparison.scenario.clone();
+    let grid = comparison.grid.clone();
+    let policies = comparison.policies.clone();
+    let variants = comparison.variants();
 
     // Each run is a job of its own, so that a large grid with few seeds still uses every core.
     let seeds = args.seeds.of_shard(args.shard);
@@ -64,9 +118,9 @@ fn run(args: &CompareArgs) -> Result<u8, String> {
     let work = |job| {
         let (seed, variant) = locate(job);
         let (policy, point) = (&policies[variant % policies.len()], variant / policies.len());
-        let mut recorder = tables.recorder(&plans[point]);
+        let mut recorder = tables.recorder(subject.duration(point));
         let observer = &mut |world: &_| recorder.iter_mut().for_each(|recorder| recorder.observe(world));
-        let sample = policy.measure_observed(&plans[point], seed, observer)?;
+        let sample = subject.measure(point, policy, seed, observer)?;
         let settings = grid.settings(point).map(|(_, value)| value.to_owned());
         let run: Vec<String> = [seed.to_string(), policy.name.clone()].into_iter().chain(settings).collect();
         Ok((sample, recorder.map(|recorder| tables.rows(&run, recorder))))
@@ -75,7 +129,7 @@ fn run(args: &CompareArgs) -> Result<u8, String> {
     let mut files = tables.files(&Vec::from_iter(["seed".into(), "policy".into()].into_iter().chain(varied)));
     let workers = Workers::new(args.jobs, args.quiet).counting_runs();
     let (jobs, mut results) = (Vec::from_iter(0..(seeds.len() * variants) as u64), Vec::new());
-    workers.run(&plans[0].name, &jobs, &work, &mut |job, result| {
+    workers.run(&name, &jobs, &work, &mut |job, result| {
         let (seed, variant) = locate(job);
         let result = result.map_err(|panic| format!("the simulator panicked; please report this: {panic}")).flatten();
         results.push(result.map_err(|error| context(&grid.overrides(variant / policies.len())) + &error));
@@ -274,7 +328,7 @@ fn publish(comparison: &Comparison, outputs: [&Option<PathBuf>; 3], quiet: bool)
     let stdout_is_taken = outputs.into_iter().flatten().any(|path| is_stdout(path));
     github::annotate(&|| report::github_annotations(comparison), stdout_is_taken);
     if quiet || stdout_is_taken {
-        report::caveats(comparison).iter().for_each(|caveat| errln!("{caveat}"));
+        comparison.notes.iter().chain(&report::caveats(comparison)).for_each(|caveat| errln!("{caveat}"));
         err!("{}", report::warnings_text(comparison).trim_start());
     } else {
         out!("{}", report::text(comparison));

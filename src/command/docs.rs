@@ -159,6 +159,7 @@ fn limits() -> String {
         ("Words from one brace expansion", limits::MAX_BRACE_WORDS.to_string()),
         ("Events per graded recording", limits::MAX_GRADED_EVENTS.to_string()),
         ("Units of work per graded recording, without --timeout", limits::MAX_GRADED_WORK.to_string()),
+        ("CSV files embedded in a recording (bytes)", session::MAX_EMBEDDED_BYTES.to_string()),
         ("Length of an asciinema recording", limits::MAX_CAST_DURATION.to_string()),
         ("Recording size (bytes)", session::MAX_RECORDING_BYTES.to_string()),
         ("File in the editor (bytes)", session::MAX_EDIT_BYTES.to_string()),

@@ -41,6 +41,12 @@ pub fn read_recording(path: &Path) -> Result<Recording, String> {
     Recording::parse(&read_text(path, MAX_RECORDING_BYTES as u64)?).map_err(|error| error.to_string())
 }
 
+/// Reads the file with a score that the user has named in the policy dialog. `None` if it does not exist.
+pub fn read_score(name: &str) -> Option<Result<String, String>> {
+    let path = real_path(name);
+    path.exists().then(|| read_text(&path, crate::engine::limits::LINE_BYTES as u64))
+}
+
 /// Reads the file or folder of a `put`, provided that the user typed the command.
 pub fn read_wanted(session: &Session, want: &FileRequest, show_note: impl FnMut(&Text)) -> Result<Vec<u8>, String> {
     if !session.terminal(want.terminal).may_access_real_files() {

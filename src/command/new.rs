@@ -72,7 +72,10 @@ fn from_recording(path: &Path, name: &str) -> Result<String, String> {
     if let Some(warning) = replayed.warning {
         errln!("swarmlab: {warning}");
     }
-    write::convert(&replayed.session.recording(), name)
+    let recording = replayed.session.recording();
+    let text = write::convert(&recording, name)?;
+    super::project::print_notes(&write::seed_notices(&recording));
+    Ok(text)
 }
 
 /// A copy of a scenario or of the starter, and of each file that the copy lacks.

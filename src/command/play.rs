@@ -8,11 +8,10 @@ use crate::args::{ClusterArgs, PlayArgs, PresentArgs};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{Claim, LessonPresenter};
-use crate::scenario::run::Options;
 use crate::scenario::{Override, Plan};
 use crate::session::{Recording, Timeline};
 use crate::store::{Entry, Group};
-use crate::tui::Lab;
+use crate::tui::{Lab, questions};
 use std::path::Path;
 
 /// Runs a new lab, in line mode if `plain` is set or the terminal cannot show the UI.
@@ -166,7 +165,7 @@ pub fn open(path: &Path, seed: Option<u64>, overrides: &[Override], locale: Loca
     let scenario = super::is_scenario(path);
     let plan = if scenario { Some(scenarios::load_with(path, overrides)?) } else { None };
     let recording = if let Some(plan) = &plan {
-        plan.run(&Options { seed, ..Options::default() }).session.recording()
+        questions::record(plan, seed)
     } else if !overrides.is_empty() {
         errln!("--set applies only to scenarios");
         return None;

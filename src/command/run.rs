@@ -30,7 +30,7 @@ fn try_run(args: &RunArgs) -> Option<u8> {
         // Only the full reports show the trace, and it does not change the run.
         let trace = !args.test.quiet || destinations.json.is_some() || args.trace.is_some();
         let options = Options { seed: args.seed, trace, ..Options::default() };
-        let mut recorder = tables.recorder(plan);
+        let mut recorder = tables.recorder(plan.duration);
         let mut execution = Execution::new(plan, &options);
         if !args.test.quiet {
             execution = execution.with_verdicts();

@@ -8,6 +8,7 @@ use crate::lesson::LessonPresenter;
 use crate::lesson::grade::Score;
 use crate::lesson::progress::Progress;
 use crate::scenario::sweep::digest;
+use crate::scenario::write;
 use crate::session::path::{create_lessons_folder, is_stream};
 use crate::session::{Recording, Session, VAGRANT_FOLDER};
 use crate::store::{Autosave, Backend, DataFolder, Files, Listing, RealDisk, Store};
@@ -87,6 +88,8 @@ pub struct Written {
     pub result: Option<Text>,
     /// Names the confidential-looking files in it.
     pub warning: Option<Text>,
+    /// For a scenario, why it describes one seed only.
+    pub notices: Vec<Text>,
 }
 
 /// The autosave of a session, with what remains to be written when it ends.
@@ -173,10 +176,13 @@ impl Saver {
             let recording = Recording::parse(&best.text).unwrap_or_else(|_| session.recording());
             let saved = files(self.autosave.details.course.as_deref()).save(path, &recording, &best.text);
             let backup = saved.map_err(|problem| problem.render(presenter.locale()))?;
-            return Ok(Written { backup, result: Some(best.saved_as(&name)), warning: recording.warning(&name) });
+            let warning = recording.warning(&name);
+            return Ok(Written { backup, result: Some(best.saved_as(&name)), warning, notices: Vec::new() });
         }
         let recording = session.recording();
-        Ok(Written { backup: output::save(path, &recording)?, result: None, warning: recording.warning(&name) })
+        let backup = output::save(path, &recording)?;
+        let notices = if output::is_toml(path) { write::seed_notices(&recording) } else { Vec::new() };
+        Ok(Written { backup, result: None, warning: recording.warning(&name), notices })
     }
 
     /// Like [`Self::save`], and prints the outcome. Returns whether the file was written.
@@ -187,11 +193,9 @@ impl Saver {
         {
             errln!("{}", result.render(presenter.locale()));
         }
-        if let Ok(Written { warning: Some(warning), .. }) = &written {
-            errln!(
-                "swarmlab: {}",
-                warning.render(presenter.map_or_else(|| super::locale(None), LessonPresenter::locale))
-            );
+        if let Ok(Written { warning, notices, .. }) = &written {
+            let locale = presenter.map_or_else(|| super::locale(None), LessonPresenter::locale);
+            warning.iter().chain(notices).for_each(|text| errln!("swarmlab: {}", text.render(locale)));
         }
         output::announce(path, written.map(|written| written.backup))
     }

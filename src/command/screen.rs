@@ -1,14 +1,14 @@
 //! Runs a lab in the terminal UI, and performs the file I/O that it asks for.
 
-use super::input::read_wanted;
+use super::input::{read_score, read_wanted};
 use super::saving::{Saver, Written};
 use super::{output, read_text};
 use crate::docker::TERMINAL;
 use crate::i18n::Locale;
 use crate::lesson::LessonPresenter;
-use crate::session::Timeline;
 use crate::session::mistakes::not_run;
 use crate::session::path::{HistoryFile, config_file, last_copy, replace};
+use crate::session::{Recording, Timeline};
 use crate::tui::Lab;
 use crate::tui::config::Config;
 use crate::tui::messages::Messages;
@@ -75,6 +75,7 @@ pub fn run(
 ) -> (u8, Lab) {
     let (history, typed) = HistoryFile::open();
     let mut lab = Lab::new(timeline, config, typed);
+    lab.read_scores_with(read_score);
     prepare(&mut lab);
     let mut shown_note = None;
     let mut sync_files = |lab: &mut Lab| {
@@ -120,6 +121,10 @@ fn perform_file_io(lab: &mut Lab, saver: &Saver) {
         let _ = replace(&path, &text);
     }
     for (file, text) in lab.take_files() {
+        if let Ok(recording) = Recording::parse(&text) {
+            report_save(lab, &file, output::save(Path::new(&file), &recording));
+            continue;
+        }
         match output::write_picture(Path::new(&file), &text, &lab.timeline().recording().confidential_files()) {
             Ok((_, warning)) => warning.iter().for_each(|text| lab.print_notice(text)),
             Err(problem) => lab.report_save(&file, Err(problem)),
@@ -130,8 +135,8 @@ fn perform_file_io(lab: &mut Lab, saver: &Saver) {
     }
     for file in lab.timeline_mut().take_saves() {
         let written = saver.save(Path::new(&file), lab.timeline().present(), lab.lesson());
-        if let Ok(Written { result, warning, .. }) = &written {
-            result.iter().chain(warning).for_each(|text| lab.print_notice(text));
+        if let Ok(Written { result, warning, notices, .. }) = &written {
+            result.iter().chain(warning).chain(notices).for_each(|text| lab.print_notice(text));
         }
         report_save(lab, &file, written.map(|written| written.backup));
     }

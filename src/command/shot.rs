@@ -55,6 +55,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
     }
     let mut lab = Lab::new(timeline, config, Vec::new());
     lab.resize(args.size.0, args.size.1);
+    lab.read_scores_with(super::input::read_score);
     lab.act(Action::Back);
     commentary.add_to(&mut lab);
     for key in &keys {

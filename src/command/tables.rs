@@ -4,8 +4,9 @@ use crate::args::TableArgs;
 use crate::engine::Duration;
 use crate::observe::reservations::Resource;
 use crate::report::tables::{headers, rows};
-use crate::scenario::tables::{Tables, default_interval, resources};
+use crate::scenario::tables::{Tables, default_interval, resources, resources_with};
 use crate::scenario::{MAX_SERIES_ROWS, MAX_TABLE_BYTES, Plan};
+use crate::swarm::world::WorldConfig;
 
 /// What is recorded of each run.
 pub struct TableRequest<'a> {
@@ -20,18 +21,27 @@ impl<'a> TableRequest<'a> {
     /// Fails if a time series would have too many rows.
     pub fn new(args: &'a TableArgs, plans: &[Plan]) -> Result<Self, String> {
         let longest = plans.iter().map(|plan| plan.duration).max().unwrap_or_default();
+        Self::checked(args, resources(plans), longest)
+    }
+
+    /// Like [`Self::new`], for runs that have no plan.
+    pub fn of_cluster(args: &'a TableArgs, start: &WorldConfig, duration: Duration) -> Result<Self, String> {
+        Self::checked(args, resources_with(start.hosts.iter().flat_map(|host| &host.generic)), duration)
+    }
+
+    fn checked(args: &'a TableArgs, resources: Vec<Resource>, longest: Duration) -> Result<Self, String> {
         match args.series_every {
             Some(every) if every <= Duration::ZERO || longest.as_nanos() / every.as_nanos() > MAX_SERIES_ROWS => Err(
                 format!("--series-every {every}: a run can have at most {MAX_SERIES_ROWS} rows; use a longer interval"),
             ),
-            _ => Ok(Self { args, resources: resources(plans) }),
+            _ => Ok(Self { args, resources }),
         }
     }
 
     /// The recorder for one run, if any table was requested.
-    pub fn recorder(&self, plan: &Plan) -> Option<Tables> {
+    pub fn recorder(&self, duration: Duration) -> Option<Tables> {
         let TableArgs { tasks, series, series_every } = self.args;
-        let every = series.as_ref().map(|_| series_every.unwrap_or_else(|| default_interval(plan.duration)));
+        let every = series.as_ref().map(|_| series_every.unwrap_or_else(|| default_interval(duration)));
         tasks.as_ref().or(series.as_ref()).map(|_| Tables::new(every))
     }
 

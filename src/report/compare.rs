@@ -120,21 +120,33 @@ fn legend(comparison: &Comparison, charts: &[Chart]) -> Vec<String> {
     if rows().any(|row| row.lower_bounds > 0) {
         notes.push("≥ marks a lower bound: requests failed, or tasks, jobs or checks were unfinished.".into());
     }
-    if rows().any(|row| row.verdict == Some(Verdict::Incomplete)) {
+    if comparison.has_failed_input() {
+        notes.push("\"incomplete\" means that a command of the session failed in some runs.".into());
+    } else if rows().any(|row| row.verdict == Some(Verdict::Incomplete)) {
         notes.push("\"incomplete\" means that missing values or lower bounds could change the verdict.".into());
     }
     notes
 }
 
+/// Whether a report has a section of warnings, to which its cautions can refer.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Warnings {
+    InSection,
+    Inline,
+}
+
 /// How far to trust the answer.
-fn cautions(comparison: &Comparison) -> Vec<String> {
-    let mut notes = Vec::new();
+fn cautions(comparison: &Comparison, warnings: Warnings) -> Vec<String> {
+    let mut notes = comparison.notes.clone();
     let (counted, wanted) = (comparison.samples().count(), comparison.seeds.of_shard(comparison.shard).len());
     if counted < wanted {
         notes.push(format!("Only {counted} of {wanted} seeds ran to the end; the others are left out."));
     }
     notes.extend(caveats(comparison));
-    if comparison.warnings().next().is_some() {
+    if warnings == Warnings::Inline {
+        notes.extend(with_warnings(comparison, |report| report.to_brief_text()).lines().map(str::to_owned));
+        notes.extend(comparison.errors().next().map(|(seed, error)| format!("Seed {seed} is left out: {error}")));
+    } else if comparison.warnings().next().is_some() {
         notes.push("Part of the scenario did not happen. Read the warnings before you use these results.".into());
     }
     if counted < ADVISED_SEEDS {
@@ -190,7 +202,7 @@ pub fn html(comparison: &Comparison) -> String {
     let warnings = with_warnings(comparison, |warnings| warnings.checks());
     let context = serde_json::json!({
         "answer": Answer::of(comparison, &charts),
-        "cautions": cautions(comparison),
+        "cautions": cautions(comparison, Warnings::InSection),
         "legend": legend(comparison, &charts),
         "warnings": warnings.iter().map(super::html::problem).collect::<Value>(),
         "baseline": baseline(comparison),

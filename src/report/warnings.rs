@@ -13,6 +13,8 @@ use std::collections::BTreeMap;
 
 /// Maximum number of groups in a text report, and of policies in a group.
 const LISTED: usize = 20;
+/// A command and its error.
+const BRIEF_LINES: usize = 2;
 
 /// The warnings of a sweep, a comparison or a single run.
 pub(super) struct WarningReport<'a> {
@@ -46,7 +48,7 @@ impl<'a> WarningReport<'a> {
     ) -> Self {
         let mut groups = BTreeMap::new();
         for (seed, policy, first) in warnings {
-            let group = groups.entry((first.line, first.kind));
+            let group = groups.entry((first.line, first.kind, first.input()));
             let group = group.or_insert(Group { first, seed, count: 0, runs: 0, policies: Vec::new() });
             group.count = group.count.saturating_add(first.count);
             group.runs += 1;
@@ -103,6 +105,19 @@ impl<'a> WarningReport<'a> {
             }
         };
         self.groups.iter().map(check).collect()
+    }
+
+    /// For each group, its title and the start of its first error.
+    pub(super) fn to_brief_text(&self) -> String {
+        let mut out = String::new();
+        for Group { first, runs, .. } in self.groups.iter().take(LISTED) {
+            out += &format!("Warning: {} in {runs} of {} runs:\n", first.kind.title(), self.runs);
+            out.extend(first.error.lines().take(BRIEF_LINES).map(|line| format!("  {line}\n")));
+        }
+        if self.len() > LISTED {
+            out += &format!("... and {} more warnings\n", self.len() - LISTED);
+        }
+        out
     }
 
     /// A section of a text report; empty if there are no warnings.

@@ -3,9 +3,10 @@
 //! Validation collects every problem instead of stopping at the first. See docs/internals/architecture.md §7 and §8,
 //! rule 8.
 
-use crate::session::Wording;
+use crate::session::{ScenarioSource, Wording};
 use crate::swarm::scheduler::Policy;
 use serde::Deserialize;
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -54,7 +55,18 @@ pub(super) fn plan(
     }
     let variables = vars::expand(&file, parsed.get_mut());
     let top = Table::new(&file, parsed.get_ref(), (0, text.find('\n').unwrap_or(text.len())), "the file");
-    let mut plan = read_plan(path, &file, &top, read);
+    let traces = RefCell::new(BTreeMap::new());
+    let mut plan = read_plan(path, &file, &top, &|name| {
+        let trace = read(name)?;
+        traces.borrow_mut().insert(name.to_owned(), trace.clone());
+        Ok(trace)
+    });
+    plan.source = Arc::new(ScenarioSource {
+        name: path.rsplit(['/', '\\']).next().unwrap_or(path).to_owned(),
+        text: text.to_owned(),
+        overrides: overrides.iter().map(Override::to_string).collect(),
+        traces: traces.into_inner(),
+    });
     plan.variables = variables;
     plan.overrides = overrides.to_vec();
     plan.lines = SourceLines::read(&file, &top, text.len());

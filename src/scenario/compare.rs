@@ -3,6 +3,7 @@
 //! A *variant* is one policy at one point of the grid. Each seed gives every variant the same arrivals and faults.
 //! Differences are taken seed by seed, which removes the variation that the variants share.
 
+mod experiment;
 mod failures;
 mod grid;
 mod lifecycle;
@@ -15,12 +16,12 @@ mod sliced;
 mod statistics;
 mod summary;
 
+pub(crate) use experiment::Experiment;
 pub use grid::{Axis, Grid};
 pub(crate) use meter::Meter;
 pub(crate) use metric::Metric;
 pub use sample::Sample;
 pub(crate) use sample::{Column, OwnMeasure, Reading, Wait};
-pub(crate) use settings::Settings;
 pub(crate) use sliced::SlicedComparison;
 pub(crate) use statistics::{Estimate, Verdict};
 pub(crate) use summary::Summary;
@@ -30,7 +31,7 @@ use super::warning::WarningKind;
 use super::{Override, Plan, Ties, Warning};
 use crate::observe::nearest;
 use crate::session::shell::{self, ShellError};
-use crate::swarm::world::World;
+use crate::swarm::world::{World, WorldConfig};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A scheduling policy to compare, with its rebalancer if it has one.
@@ -81,11 +82,8 @@ impl Candidate {
 
     /// The plan that [`Self::measure`] runs.
     fn applied_to(&self, plan: &Plan) -> Plan {
-        let mut plan = plan.clone();
+        let mut plan = with_shuffled_ties(plan);
         plan.setup.extend(self.commands.iter().cloned());
-        if !plan.document().contains_key("ties") {
-            plan.ties = Ties::Shuffled;
-        }
         plan
     }
 
@@ -105,8 +103,21 @@ impl Candidate {
     }
 }
 
+/// The plan with shuffled ties, unless its file sets `ties`.
+fn with_shuffled_ties(plan: &Plan) -> Plan {
+    let mut plan = plan.clone();
+    if !plan.document().contains_key("ties") {
+        plan.ties = Ties::Shuffled;
+    }
+    plan
+}
+
 fn metrics_of(plans: &[Plan]) -> Vec<Metric> {
-    let has_generic = plans.iter().flat_map(|plan| &plan.cluster.hosts).any(|host| !host.generic.is_empty());
+    metrics(plans.iter().flat_map(|plan| &plan.cluster.hosts).any(|host| !host.generic.is_empty()))
+}
+
+/// The metrics of a cluster with or without generic resources.
+fn metrics(has_generic: bool) -> Vec<Metric> {
     Metric::ALL.into_iter().filter(|metric| has_generic || !metric.is_generic()).collect()
 }
 
@@ -149,6 +160,8 @@ pub struct Comparison {
     pub(crate) workloads: Vec<String>,
     /// The columns that get a chart. If there are none, all do.
     pub(crate) charted: Vec<Column>,
+    /// For a recording, what each seed runs.
+    pub(crate) notes: Vec<String>,
     /// By seed: one sample per variant, or why the seed is left out. The policy changes fastest.
     pub(crate) results: BTreeMap<u64, Result<Vec<Sample>, String>>,
 }
@@ -156,23 +169,47 @@ pub struct Comparison {
 impl Comparison {
     /// A comparison that has no results yet.
     pub fn new(plan: &Plan, policies: &[Candidate], seeds: Seeds, shard: Option<Shard>) -> Self {
-        let mut inputs = vec![digest_of(plan)];
-        inputs.extend(policies.iter().map(|policy| policy.commands.join("\n")));
-        let digest = digest(&inputs.iter().map(String::as_str).collect::<Vec<_>>());
         Self {
             scenario: plan.name.clone(),
-            file: plan.path.clone(),
-            digest,
-            origin: Some(super::sweep::Origin::current()),
             strict: plan.strict,
+            metrics: metrics_of(std::slice::from_ref(plan)),
+            measures: OwnMeasure::all(plan),
+            workloads: workloads_of(std::slice::from_ref(plan)),
+            ..Self::empty(&plan.path, digest_of(plan), policies, seeds, shard)
+        }
+    }
+
+    /// Like [`Self::new`], for the recording in `file`.
+    fn without_scenario(
+        file: &str,
+        start: &WorldConfig,
+        policies: &[Candidate],
+        seeds: Seeds,
+        shard: Option<Shard>,
+    ) -> Self {
+        let metrics = metrics(start.hosts.iter().any(|host| !host.generic.is_empty()));
+        Self { metrics, ..Self::empty(file, String::new(), policies, seeds, shard) }
+    }
+
+    /// `subject` is the digest of what is run.
+    fn empty(file: &str, subject: String, policies: &[Candidate], seeds: Seeds, shard: Option<Shard>) -> Self {
+        let mut inputs = vec![subject];
+        inputs.extend(policies.iter().map(|policy| policy.commands.join("\n")));
+        Self {
+            scenario: file.to_owned(),
+            file: file.to_owned(),
+            digest: digest(&inputs.iter().map(String::as_str).collect::<Vec<_>>()),
+            origin: Some(super::sweep::Origin::current()),
+            strict: false,
             seeds,
             shard,
             policies: policies.to_vec(),
             grid: Grid::default(),
-            metrics: metrics_of(std::slice::from_ref(plan)),
-            measures: OwnMeasure::all(plan),
-            workloads: workloads_of(std::slice::from_ref(plan)),
+            metrics: Vec::new(),
+            measures: Vec::new(),
+            workloads: Vec::new(),
             charted: Vec::new(),
+            notes: Vec::new(),
             results: BTreeMap::new(),
         }
     }
@@ -279,6 +316,11 @@ impl Comparison {
             later.all(|index| self.samples().all(|(_, samples)| samples.get(index) == samples.get(index - step)))
         };
         self.grid.axes.iter().enumerate().filter(|(index, _)| is_unused(*index)).map(|(_, axis)| &*axis.key).collect()
+    }
+
+    /// Whether an input of a session has failed in some run, so that the runs are not the experiment that was meant.
+    pub(crate) fn has_failed_input(&self) -> bool {
+        self.warnings().any(|(_, _, warning)| warning.kind == WarningKind::FailedInput)
     }
 
     /// Every warning with its seed and variant.

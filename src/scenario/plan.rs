@@ -12,13 +12,15 @@ use super::{
 };
 use crate::engine::Duration;
 use crate::predicate::Condition;
-use crate::session::Session;
-use crate::session::Wording;
+use crate::session::{ScenarioSource, Session, Wording};
 use crate::swarm::daemon::image::{Catalogue, Contents};
 use crate::swarm::world::WorldConfig;
 use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
+
+/// The number of seeds after which a schedule that has not differed counts as fixed.
+const DRAWS_COMPARED: u64 = 8;
 
 /// A parsed and validated scenario file. It dereferences to its [`Scenario`].
 #[derive(Clone, Debug)]
@@ -50,6 +52,8 @@ pub struct Plan {
     pub(super) variables: Vec<String>,
     /// The `--set` arguments that it was read with.
     pub(crate) overrides: Vec<Override>,
+    /// What it was read from. Later changes to the plan's fields are not reflected in it.
+    pub(crate) source: Arc<ScenarioSource>,
     /// One for each step of the file.
     pub(super) step_options: Vec<StepOptions>,
 }
@@ -136,6 +140,18 @@ impl Plan {
         read: &dyn Fn(&str) -> Result<String, String>,
     ) -> Result<Self, ScenarioErrors> {
         check::plan(path, text, overrides, read).map(|(plan, _)| plan)
+    }
+
+    /// Reads a scenario that a recording holds. It reads no file.
+    pub(super) fn from_source(source: &ScenarioSource) -> Result<Self, String> {
+        let overrides: Vec<Override> = source.overrides.iter().map(|it| it.parse()).collect::<Result<_, _>>()?;
+        let read = |name: &str| source.traces.get(name).cloned().ok_or_else(|| "is not in the recording".to_owned());
+        Self::parse_with(&source.name, &source.text, &overrides, &read).map_err(|errors| errors.render())
+    }
+
+    /// Whether its steps, workload or faults differ between seeds.
+    pub(super) fn has_random_steps(&self) -> bool {
+        self.chaos.is_some() || (1..=DRAWS_COMPARED).any(|seed| self.schedule_text(seed) != self.schedule_text(0))
     }
 
     /// The file with its overrides applied. Later changes to the plan's fields are not reflected in it.
@@ -337,6 +353,7 @@ impl From<Scenario> for Plan {
             wording: Wording::default(),
             variables: Vec::new(),
             overrides: Vec::new(),
+            source: Arc::default(),
             step_options: Vec::new(),
         }
     }

@@ -6,6 +6,7 @@ use super::Plan;
 use crate::engine::{Duration, Time};
 use crate::observe::WorldView;
 use crate::observe::reservations::{Account, Amounts, Reservations, Resource};
+use crate::swarm::object::Generic;
 use crate::swarm::object::{Id, Task, TaskSpec, TaskState};
 use crate::swarm::store::State;
 use crate::swarm::world::World;
@@ -58,7 +59,12 @@ pub(crate) struct Tables {
 /// CPU, memory, and the generic resources of the hosts of any of the plans.
 pub(crate) fn resources(plans: &[Plan]) -> Vec<Resource> {
     let hosts = plans.iter().flat_map(|plan| &plan.cluster.hosts);
-    let generic = hosts.flat_map(|host| &host.generic).map(|generic| Resource::Generic(generic.kind().clone()));
+    resources_with(hosts.flat_map(|host| &host.generic))
+}
+
+/// CPU, memory and the kinds of these generic resources.
+pub(crate) fn resources_with<'a>(generic: impl Iterator<Item = &'a Generic>) -> Vec<Resource> {
+    let generic = generic.map(|generic| Resource::Generic(generic.kind().clone()));
     Vec::from_iter(generic.chain([Resource::Cpu, Resource::Memory]).collect::<BTreeSet<_>>())
 }
 

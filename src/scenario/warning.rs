@@ -33,6 +33,8 @@ pub(crate) enum WarningKind {
     FailingBackend,
     UnforwardedLoad,
     FailedRelease,
+    FailedInput,
+    UnknownId,
 }
 
 impl WarningKind {
@@ -79,6 +81,8 @@ impl WarningKind {
             Self::FailingBackend => "a check left out a failing backend",
             Self::UnforwardedLoad => "a load reached no backend",
             Self::FailedRelease => "a release did not arrive",
+            Self::FailedInput => "a command that worked in the session failed",
+            Self::UnknownId => "an ID exists only under the session's seed",
         }
     }
 
@@ -106,6 +110,8 @@ impl WarningKind {
                 "a load follows no redirect; if you test the proxy's own response, set accept = [\"unforwarded_load\"]"
             }
             Self::FailedRelease => "correct the release; if it is meant to fail, check services[NAME].release",
+            Self::FailedInput => "name only what every seed has, or find it with `$(...)`; `undo` takes a command back",
+            Self::UnknownId => "use the name of a service or a task instead, or find the ID with `$(...)`",
             Self::IdleLoad => "start it earlier, or increase `duration`",
             Self::NoFaults => "shorten `every`, or choose kinds of fault that apply to this cluster",
             Self::NoData => "check its names and times; to require an empty list, compare its size() with 0",
@@ -149,6 +155,12 @@ pub(crate) struct Warning {
 }
 
 impl Warning {
+    /// Tells the warnings about different inputs of a session apart, since they have no line.
+    pub(crate) fn input(&self) -> Option<&str> {
+        let is_about_input = matches!(self.kind, WarningKind::FailedInput | WarningKind::UnknownId);
+        if is_about_input { self.error.lines().next() } else { None }
+    }
+
     pub(crate) fn help(&self) -> &'static str {
         if self.kind == WarningKind::FailedStep && !self.faults.is_empty() {
             return "if the command may fail, handle that in the step with `||` or `until`";

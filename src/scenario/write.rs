@@ -8,6 +8,8 @@ mod verify;
 use super::run::Options;
 use super::{Plan, built_in_images};
 use crate::engine::{Duration, Time};
+use crate::i18n::{Text, t};
+use crate::session::rerun::UserInputs;
 use crate::session::{Input, Marker, Recording};
 use crate::swarm::daemon::image::Catalogue;
 use crate::swarm::object::{Generic, Labels, Role};
@@ -34,10 +36,10 @@ pub fn scenario(recording: &Recording, name: &str) -> Result<String, String> {
     convert(recording, name).map_err(|reason| reason + advice)
 }
 
-/// Like [`scenario`], for a caller that does not save the session. The error has only the reason.
+/// Like [`scenario`], for a caller that has the recording in a file already. The error has only the reason.
 pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, String> {
     if recording.is_restricted() {
-        return Err(crate::i18n::t!(restricted_recording).to_string());
+        return Err(t!(restricted_recording).to_string());
     }
     let head = head(recording, name)?;
     let plan = Plan::parse(name, &head).map_err(|errors| {
@@ -85,6 +87,25 @@ pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, Strin
         };
     }
     Err(problem)
+}
+
+/// Says why the scenario of a session describes its own seed only, if it does.
+pub(crate) fn seed_notices(recording: &Recording) -> Vec<Text> {
+    let run = recording.experiment_setup().scenario;
+    let mut notices = Vec::new();
+    if let Some(plan) = run.as_ref().and_then(|run| Plan::from_source(&run.source).ok())
+        && plan.has_random_steps()
+    {
+        notices.push(t!(export_frozen_draw, scenario = plan.name, seed = recording.start.seed.0));
+    }
+    let user = UserInputs::of(recording, run.map_or(0, |run| run.inputs));
+    for line in user.with_pasted_ids() {
+        notices.push(t!(export_pasted_id, line, seed = recording.start.seed.0));
+    }
+    if !notices.is_empty() {
+        notices.push(t!(export_use_recording));
+    }
+    notices
 }
 
 /// Refuses the inputs for which a scenario has no step.

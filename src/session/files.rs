@@ -107,6 +107,13 @@ impl Session {
         (is_missing && !path.starts_with('/') && terminal.may_access_real_files()).then_some(path)
     }
 
+    /// The text of a file as seen from a terminal, for a view. Withheld files are not read.
+    pub(crate) fn text_file(&self, id: TerminalId, path: &str) -> Option<String> {
+        let disk = self.world.host(self.terminals[id.0].host).engine.paths.written();
+        let file = disk.file(&self.path_at(id, path)).filter(|file| !file.is_withheld())?;
+        String::from_utf8(file.content.to_vec()).ok()
+    }
+
     /// Reads a file for the Docker client, given its absolute path. Errors are worded as Go's.
     pub(super) fn read_for_client(&self, host: HostId, path: &str) -> Result<Arc<[u8]>, String> {
         let Some(stored) = self.read_host_file(host, path) else {

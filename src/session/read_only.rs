@@ -62,6 +62,27 @@ pub fn is_read_only_line(text: &str) -> bool {
     parse_script(text).map_or(true, |list| is_read_only_script(&list))
 }
 
+/// Whether a line only looks or waits. Unlike [`is_read_only_line`], it sends no request and leaves its shell as it is.
+pub(super) fn is_query_line(text: &str) -> bool {
+    parse_script(text).is_ok_and(|list| !list.items.is_empty() && may_run_in_past(&list) && only_looks(&list))
+}
+
+fn only_looks(list: &List) -> bool {
+    list.commands().into_iter().all(|command| {
+        let looks = match (lab_command(command), &command.literal_words()[..]) {
+            (
+                Some(LabCommand::Verb(Verb::On { .. } | Verb::Open { .. } | Verb::Load { .. } | Verb::Note { .. })),
+                _,
+            )
+            | (Some(LabCommand::Request(..) | LabCommand::Ssh(_)), _) => false,
+            (Some(_), _) => true,
+            (None, [] | [Some("cd" | "exit" | "read"), ..]) => false,
+            (None, words) => !words.iter().flatten().any(|word| *word == "exec" || NETWORK_CLIENTS.contains(word)),
+        };
+        looks && command.substitutions().into_iter().all(only_looks)
+    })
+}
+
 /// Whether a line is valid and starts with a lab command, docker, or a read-only program.
 pub fn is_known_line(text: &str) -> bool {
     let known = |command: &Command| match command.name() {

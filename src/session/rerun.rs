@@ -1,14 +1,24 @@
 //! Runs the inputs of a session again under other scheduling settings, in step with an exact replay of the original.
 
 mod faults;
+mod pasted;
+mod repetition;
+mod settings;
+mod terminals;
+mod user_inputs;
+
+pub(crate) use repetition::{Deviation, DeviationKind, Repetition};
+pub(crate) use settings::Settings;
+pub(crate) use user_inputs::UserInputs;
 
 use super::replay::Script;
 use super::shell::verb::{LabCommand, SchedulingCommand};
 use super::shell::{ShellError, Span, lab_command, parse_script};
-use super::{Handover, Input, Session, TerminalId};
+use super::{Input, Session, TerminalId};
 use crate::engine::Time;
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::{QueueOrder, Strategy};
+use terminals::TerminalMap;
 
 /// Scheduling settings that are fixed for a whole rerun and override its own commands.
 #[derive(Clone, Debug, Default)]
@@ -23,6 +33,11 @@ pub(crate) struct Pinned {
 impl Pinned {
     pub(super) fn has_scheduling(&self) -> bool {
         self.strategy.is_some() || self.queue.is_some() || self.rebalancing.is_some()
+    }
+
+    /// Like [`Self::parse`], but an empty line pins nothing.
+    pub(crate) fn of_side(line: &str) -> Result<Self, ShellError> {
+        if line.is_empty() { Ok(Self::default()) } else { Self::parse(line) }
     }
 
     /// Parses `policy`, `queue` and `rebalance` commands, separated by `;`.
@@ -51,6 +66,20 @@ impl Pinned {
     }
 }
 
+impl Session {
+    /// Makes these settings, and keeps commands from changing them.
+    pub(crate) fn pin(&mut self, pinned: &Pinned) {
+        self.pinned = pinned.clone();
+        self.set_policy(self.world.env.strategy(), "policy");
+        if let Some(order) = &pinned.queue {
+            self.set_queue_order(order.clone(), "queue");
+        }
+        if let Some(rebalancing) = pinned.rebalancing {
+            self.set_rebalancer(rebalancing, "rebalance");
+        }
+    }
+}
+
 /// Called after each event and input, with 0 for the original and 1 for the variant.
 type Observer<'a> = &'a mut dyn FnMut(usize, &Session);
 
@@ -59,25 +88,17 @@ type Observer<'a> = &'a mut dyn FnMut(usize, &Session);
 pub(crate) struct Rerun {
     pub(crate) original: Session,
     pub(crate) variant: Session,
-    /// The variant's terminal for each terminal of the original.
-    terminals: Vec<TerminalId>,
+    terminals: TerminalMap,
 }
 
 impl Rerun {
     pub(crate) fn new(source: &Session, pinned: &Pinned) -> Self {
         let original = Session::new(&source.start);
         let mut variant = original.clone();
-        variant.pinned = pinned.clone();
-        variant.set_policy(original.world.env.strategy(), "policy");
-        if let Some(order) = &pinned.queue {
-            variant.set_queue_order(order.clone(), "queue");
-        }
-        if let Some(rebalancing) = pinned.rebalancing {
-            variant.set_rebalancer(rebalancing, "rebalance");
-        }
+        variant.pin(pinned);
         // Pinned settings are not inputs, so the search for a past decision must start from here.
         variant.keep_replay_base(&variant.clone());
-        Self { original, variant, terminals: Vec::new() }
+        Self { original, variant, terminals: TerminalMap::default() }
     }
 
     /// Advances towards `target`, a later state of the original, by at most `steps`. Returns whether it has arrived.
@@ -111,33 +132,14 @@ impl Rerun {
     }
 
     /// Gives the variant an input that the original is about to get.
-    fn forward(&mut self, mut input: Input) {
+    fn forward(&mut self, input: Input) {
         // A command can take longer under another policy, or never end. Later lines must not wait behind it.
         if let Input::Typed { terminal, .. } = input
             && self.original.is_idle(terminal)
-            && !self.variant.is_idle(self.terminals[terminal.0])
+            && !self.variant.is_idle(self.terminals.get(terminal))
         {
-            let source = self.original.terminal(terminal);
-            let id = self.variant.open(source.host, source.width);
-            self.variant.terminals[id.0] = source.clone();
-            self.variant.terminals[id.0].id = id;
-            self.terminals[terminal.0] = id;
+            self.terminals.replace(&mut self.variant, terminal, self.original.terminal(terminal));
         }
-        if let Input::Typed { text, .. } = &mut input
-            && let Some(Handover(source)) = Handover::parse(text)
-            && let Some(source) = self.terminals.get(source.0)
-        {
-            *text = Handover(*source).to_string();
-        }
-        match &mut input {
-            Input::Open { .. } => self.terminals.push(TerminalId(self.variant.terminals.len())),
-            Input::Typed { terminal, .. }
-            | Input::Resize { terminal, .. }
-            | Input::Interrupt { terminal }
-            | Input::HandIn { terminal, .. } => *terminal = self.terminals[terminal.0],
-            Input::Put { .. } => {}
-        }
-        // The only failure is a syntax error, and the original has parsed the same line.
-        let _ = self.variant.apply_recorded(&input);
+        self.terminals.apply(&mut self.variant, input);
     }
 }

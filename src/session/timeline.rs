@@ -19,7 +19,7 @@ pub use journal::JournalItem;
 use super::read_only::may_run_in_past;
 use super::replay::{Observed, Script};
 use super::shell::{LabCommand, ShellError, Verb, lab_command, parse_script};
-use super::{Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Stop, Terminal, TerminalId};
+use super::{Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Sides, Stop, Terminal, TerminalId};
 use crate::engine::{Checkpoints, Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
@@ -286,6 +286,15 @@ impl Timeline {
     /// Returns a recording that reproduces the present.
     pub fn recording(&self) -> Recording {
         self.head.recording()
+    }
+
+    /// The sides of the comparison of policies, which all branches share.
+    pub(crate) fn sides(&self) -> &Sides {
+        &self.head.experiment_setup().sides
+    }
+
+    pub(crate) fn set_sides(&mut self, sides: Sides) {
+        self.head.set_sides(sides);
     }
 
     /// The branches, oldest first.

@@ -56,6 +56,11 @@ impl UserTerminals {
         self.known.contains(&id) || self.piped == Piped::One(id)
     }
 
+    /// Whether lines were typed at several terminals before the user had one, as the steps of a scenario are.
+    pub(super) fn has_steps(&self) -> bool {
+        self.piped == Piped::Steps
+    }
+
     /// Whether a new terminal of this width would count as the user's without a [`Handover`].
     fn recognises(&self, width: Option<u16>) -> bool {
         width.is_some() || (self.known.is_empty() && self.piped == Piped::None)

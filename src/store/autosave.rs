@@ -11,7 +11,7 @@ use crate::i18n::{Text, t};
 use crate::lesson::grade::{Length, Score};
 use crate::lesson::progress::Progress;
 use crate::lesson::{LessonPresenter, Phase, Points};
-use crate::session::{Entry, Input, Recording, Session, TerminalId, Timeline};
+use crate::session::{Entry, Input, Recording, Session, Sides, TerminalId, Timeline};
 use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -75,6 +75,7 @@ struct Activity {
     /// All of them, because a branch may have as many inputs and the same last one.
     inputs: Arc<Vec<Entry>>,
     marks: usize,
+    sides: Sides,
     busy: usize,
     phase: Option<Phase>,
 }
@@ -84,6 +85,7 @@ struct Activity {
 struct Work {
     inputs: Vec<Entry>,
     marks: usize,
+    policies: Vec<String>,
     score: Option<Score>,
 }
 
@@ -232,6 +234,7 @@ impl Autosave {
         let activity = Some(Activity {
             inputs: session.shared_inputs(),
             marks: session.marks().len(),
+            sides: session.experiment_setup().sides.clone(),
             busy,
             phase: presenter.map(|presenter| presenter.guide.flow.phase()),
         });
@@ -260,6 +263,7 @@ impl Autosave {
         Work {
             inputs: session.inputs().iter().filter(|entry| is_work(&entry.input)).cloned().collect(),
             marks: session.marks().len(),
+            policies: session.experiment_setup().sides.own_lines(),
             score: presenter.map(|presenter| presenter.score(self.points)),
         }
     }

@@ -23,11 +23,15 @@ pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
     let mut new_inputs = without_resizes(new);
     old_inputs.into_iter().all(|entry| new_inputs.next().is_some_and(|new| new.covers(entry)))
         && new_inputs.next().map_or(new.end, |next| next.at).at >= old_end.at
+        && new.sides().covers(&old.sides())
         && (Arc::ptr_eq(&new.start, &old.start) || setup(new) == setup(old))
 }
 
 /// Whether `new` has changed something since `old`, or has taken a change back. Queries do not count.
 pub(super) fn has_changes_beyond(new: &Recording, old: &Recording) -> bool {
+    if !old.sides().covers(&new.sides()) {
+        return true;
+    }
     let common = new.inputs.iter().zip(old.inputs.iter()).take_while(|(new, old)| new.covers(old)).count();
     new.inputs[common..].iter().chain(&old.inputs[common..]).any(|entry| match &entry.input {
         // `docker exec` passes for a query, whatever it runs.

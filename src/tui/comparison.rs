@@ -1,16 +1,16 @@
 //! Two runs of the same inputs under different scheduling settings, kept at the viewed time.
 
-use super::experiment::{Experiment, SEEDS};
+use super::experiment::{SEEDS, SIDES, SeedsRequest};
 use super::lab::Lab;
 use super::pane::popup::{Picker, Popup, SeedsDialog, SeedsView};
 use super::scheduling::Scheduling;
-use super::view::scheduler;
+use super::view::{SCHEDULER, scheduler};
 use crate::i18n::{Text, t};
 use crate::observe::WorldView;
 use crate::observe::assessment::Assessment;
 use crate::observe::diagram::{Diagram, Options};
-use crate::scenario::compare::{Meter, Metric, Reading, Settings};
-use crate::session::rerun::{Pinned, Rerun};
+use crate::scenario::compare::{Meter, Metric, Reading};
+use crate::session::rerun::{Pinned, Rerun, Settings};
 use crate::session::scheduling::named_order;
 use crate::session::shell::ShellError;
 use crate::session::{AssessmentCache, Session};
@@ -232,13 +232,17 @@ impl Scheduling {
     pub(super) fn rerun(&mut self, session: &Session, side: usize, line: &str) -> Result<(), ShellError> {
         let line = line.trim();
         let track = if line.is_empty() { None } else { Some(Track::new(session, line, Pinned::parse(line)?)) };
-        if self.question.as_ref().is_none_or(|question| question.alternative != line) {
-            self.tried.push(line.to_owned());
-        }
+        self.sides.set(side.min(1), line);
         self.comparison.get_or_insert_default().tracks[side.min(1)] = track;
         self.comparison.take_if(|comparison| comparison.tracks.iter().all(Option::is_none));
         self.invalidate();
         Ok(())
+    }
+
+    /// The lines that the user has tried, oldest first.
+    fn tried(&self) -> Vec<String> {
+        let alternative = self.question.as_ref().map(|question| question.alternative);
+        self.sides.tried.iter().filter(|line| Some(line.as_str()) != alternative).cloned().collect()
     }
 
     /// The dialog that chooses a side's policy.
@@ -250,7 +254,7 @@ impl Scheduling {
             _ if world.env.strategy().name() == "swarm" => "policy binpack",
             _ => "policy swarm",
         };
-        let mut choices = policy_choices(world, &self.tried);
+        let mut choices = policy_choices(world, &self.tried());
         if let Some(question) = &self.question
             && choices.iter().all(|(line, _)| line != question.alternative)
         {
@@ -261,12 +265,34 @@ impl Scheduling {
 }
 
 impl Lab {
-    /// See [`Scheduling::rerun`].
+    /// See [`Scheduling::rerun`]. The line may also name a file with a score.
     pub(crate) fn compare_policies(&mut self, side: usize, line: &str) -> Result<(), ShellError> {
         self.changed = true;
         // Only the student's own lab can be run again from its start.
         self.leave_trial();
-        self.views.compare_policies(&self.timeline, side, line)
+        let line = self.with_score_file(line)?;
+        self.views.compare_policies(&self.timeline, side, &line)?;
+        // An attempt is graded, and holds only the student's inputs.
+        if self.lesson.is_none() {
+            self.timeline.set_sides(self.views.scheduling.sides.clone());
+        }
+        Ok(())
+    }
+
+    /// Opens the comparison with which the lab was saved. Returns whether there is one.
+    pub(super) fn restore_sides(&mut self) -> bool {
+        let sides = self.timeline.sides().clone();
+        self.views.scheduling.sides = sides.clone();
+        if !sides.is_comparing() || self.is_restricted() {
+            return false;
+        }
+        for (side, line) in sides.lines.iter().enumerate() {
+            if let Err(error) = self.views.compare_policies(&self.timeline, side, line) {
+                self.print_notice(&t!(comparison_invalid_side, side = SIDES[side], error = error.message));
+            }
+        }
+        self.views.current = SCHEDULER;
+        self.is_comparing()
     }
 
     pub(crate) fn is_comparing(&self) -> bool {
@@ -277,10 +303,8 @@ impl Lab {
     pub(crate) fn open_seeds(&mut self) -> Result<(), String> {
         let scheduling = &self.views.scheduling;
         let Some(comparison) = &scheduling.comparison else { return Ok(()) };
-        let plan = scheduling.unchanged_plan(&self.timeline);
-        let experiment =
-            Experiment::new(comparison, self.timeline.present(), plan).map_err(|reason| self.labels.render(&reason))?;
-        self.popup = Some(Popup::Seeds(SeedsDialog::new(experiment)));
+        let request = SeedsRequest::new(comparison, self.timeline.present(), scheduling.opened_plan());
+        self.popup = Some(Popup::Seeds(SeedsDialog::new(request.map_err(|reason| self.labels.render(&reason))?)));
         Ok(())
     }
 
@@ -308,7 +332,7 @@ impl Lab {
             }
         };
         let metrics = comparison.metrics().into_iter().map(|(metric, values)| (labels.render(&metric.label()), values));
-        let choices = policy_choices(self.timeline.session().world(), &self.views.scheduling.tried)
+        let choices = policy_choices(self.timeline.session().world(), &self.views.scheduling.tried())
             .into_iter()
             .map(|(line, about)| (line, labels.render(&about)));
         let question = self.views.scheduling.open_question(&self.timeline);

@@ -31,6 +31,7 @@ use super::pane::lesson::LessonPane;
 use super::pane::narration::Narration;
 use super::pane::popup::Popup;
 use super::pane::views::ViewPane;
+use super::score_file::ReadScore;
 use super::theme::Theme;
 use super::view::ViewContext;
 use crate::engine::Duration;
@@ -98,6 +99,7 @@ pub struct Lab {
     is_graphical: bool,
     /// Files for the front end to write, as (name, content).
     files: Vec<(String, String)>,
+    pub(super) read_score: ReadScore,
     /// Mouse capture is enabled.
     mouse: bool,
     /// Text for the front end to copy to the clipboard.
@@ -134,6 +136,7 @@ impl Lab {
             footer: Footer::default(),
             is_graphical: false,
             files: Vec::new(),
+            read_score: |_| None,
             mouse: config.mouse,
             copied: None,
             size: Rect::default(),
@@ -147,6 +150,11 @@ impl Lab {
         lab.refresh();
         lab.reprint_journal();
         lab.greet();
+        if lab.restore_sides() {
+            // The figures stay those that were saved.
+            lab.clock.running = false;
+            lab.focus = Focus::View;
+        }
         lab
     }
 

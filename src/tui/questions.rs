@@ -2,6 +2,8 @@
 
 use crate::i18n::{Text, t};
 use crate::scenario::Plan;
+use crate::scenario::run::Options;
+use crate::session::{Recording, Sides};
 
 pub(crate) struct Question {
     /// The name of a built-in scenario. It runs under Swarm's own policy, as side A.
@@ -57,4 +59,16 @@ impl Question {
     pub fn named(scenario: &str) -> Option<Self> {
         Self::all().into_iter().find(|question| question.scenario == scenario)
     }
+}
+
+/// Runs a scenario for a lab to open. The recording keeps the scenario, and the sides if it is a question.
+pub(crate) fn record(plan: &Plan, seed: Option<u64>) -> Recording {
+    let mut session = plan.run(&Options { seed, ..Options::default() }).run.session;
+    session.set_scenario(plan.source.clone());
+    if let Some(question) = Question::of(plan) {
+        let mut sides = Sides::default();
+        sides.set(1, question.alternative);
+        session.set_sides(sides);
+    }
+    session.recording()
 }

@@ -12,7 +12,7 @@ use crate::i18n::t;
 use crate::observe::decision::NodeScores;
 use crate::observe::queue;
 use crate::scenario::Plan;
-use crate::session::{Entry, Input, Timeline, is_read_only_line};
+use crate::session::{Entry, Input, Sides, Timeline, is_read_only_line};
 use std::sync::Arc;
 
 /// Services of different shapes, on which the policies disagree.
@@ -34,8 +34,7 @@ pub(super) struct Scheduling {
     /// The scenario that the lab was opened with, and the inputs of its run.
     scenario: Option<(Box<Plan>, Arc<Vec<Entry>>)>,
     pub(super) question: Option<Question>,
-    /// The lines that sides have had, oldest first.
-    pub(super) tried: Vec<String>,
+    pub(super) sides: Sides,
 }
 
 /// Whether an input leaves the cluster as it is.
@@ -54,17 +53,16 @@ impl Scheduling {
         self.question = Question::of(plan);
     }
 
-    /// The scenario that the lab was opened with, unless the user has changed its run.
-    pub(super) fn unchanged_plan(&self, timeline: &Timeline) -> Option<&Plan> {
-        let (plan, inputs) = self.scenario.as_ref()?;
-        let later = timeline.present().inputs().strip_prefix(&inputs[..])?;
-        later.iter().all(only_observes).then_some(&**plan)
+    /// The scenario that the lab was opened with.
+    pub(super) fn opened_plan(&self) -> Option<&Plan> {
+        self.scenario.as_ref().map(|(plan, _)| &**plan)
     }
 
     /// The question that the lab was opened with, unless the user has changed its run.
     pub(super) fn open_question(&self, timeline: &Timeline) -> Option<&Question> {
-        self.unchanged_plan(timeline)?;
-        self.question.as_ref()
+        let (_, inputs) = self.scenario.as_ref()?;
+        let later = timeline.present().inputs().strip_prefix(&inputs[..])?;
+        if later.iter().all(only_observes) { self.question.as_ref() } else { None }
     }
 
     /// Discards what was computed, because the history of the session or the rerun has changed.

@@ -669,14 +669,14 @@ export type SavedWork = { rows: Array<SavedRow>, damaged: Array<string>, };
  */
 export type ScrollAnchor = "end" | "command" | "evidence";
 
-export type SeedsProgress = { "running": number } | { "finished": { summary: string, legend: string, } } | { "failed": string };
+export type SeedsProgress = { "running": number } | { "finished": { summary: string, legend: string, } };
 
 /**
  * The dialog, for the web page.
  */
 export type SeedsView = { sides: Array<string>, progress: SeedsProgress, command: string,
 /**
- * The name and text of the scenario that the command reads, unless that is built in.
+ * The name and text of the recording that the command reads, unless it reads a scenario.
  */
 file: [string, string] | null, };
 

@@ -120,5 +120,5 @@ test("a typed lab runs with 30 seeds, which can be cancelled", async ({ page }) 
   await expect(page.getByRole("dialog")).toBeVisible();
   await page.keyboard.press("Escape");
   await paused(page);
-  await expectNativeSummary(page, () => downloaded(page, () => page.getByRole("button", { name: /\.toml$/ }).click()));
+  await expectNativeSummary(page, () => downloaded(page, () => page.getByRole("button", { name: /\.rec$/ }).click()));
 });

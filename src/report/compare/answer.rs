@@ -71,6 +71,10 @@ impl Answer {
 
     /// `rest` says where the reader finds the differences that it leaves out.
     pub(super) fn referring_to(comparison: &Comparison, charts: &[Chart], rest: &str) -> Self {
+        if comparison.has_failed_input() {
+            let heading = "No clear verdict, because a command of the session failed in some runs".to_owned();
+            return Self { heading, rows: Vec::new(), remarks: Vec::new() };
+        }
         let mut rows = Vec::new();
         for chart in leading(charts) {
             for row in findings(chart) {

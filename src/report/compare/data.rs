@@ -94,6 +94,9 @@ pub fn json(comparison: &Comparison) -> Value {
         "workloads": by_workload(comparison, &summaries),
         "workload_list": comparison.workloads,
     });
+    if !comparison.notes.is_empty() {
+        json["notes"] = comparison.notes.clone().into();
+    }
     if let Some(origin) = &comparison.origin {
         origin.add_to(&mut json);
     }
@@ -131,6 +134,7 @@ pub fn from_json(json: &Value) -> Option<Comparison> {
         measures: optional_list(&json["measure_list"])?,
         workloads: optional_list(&json["workload_list"])?,
         charted: Vec::new(),
+        notes: optional_list(&json["notes"])?,
         results: Default::default(),
     };
     comparison.chart_only(&optional_list(&json["charts"])?).ok()?;

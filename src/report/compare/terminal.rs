@@ -3,7 +3,7 @@
 use super::answer::Answer;
 use super::chart::{Chart, Evidence, difference, mean, number, value};
 use super::curves::Curves;
-use super::{cautions, legend, title, variant_names, warnings_text};
+use super::{Warnings, cautions, legend, title, variant_names, warnings_text};
 use crate::i18n::aligned;
 use crate::scenario::compare::{Column, Comparison, Metric, Summary, Wait};
 use std::collections::BTreeSet;
@@ -28,7 +28,7 @@ pub fn text(comparison: &Comparison) -> String {
     let same = others().filter(|chart| !chart.differs() && (chart.applies() || chart.is_requested()));
     let same = same.map(|it| vec![it.label(), it.shared_value().map_or_else(|| "not applicable".into(), number)]);
     out += &section(&format!("The same for every {variant}"), same);
-    let answer = answer_text(comparison, &Answer::of(comparison, &charts));
+    let answer = answer_text(comparison, &Answer::of(comparison, &charts), Warnings::InSection);
     format!("{out}\n{}\n{}\n{answer}", legend(comparison, &charts).join("\n"), warnings_text(comparison))
 }
 
@@ -41,10 +41,14 @@ pub(crate) fn summary(comparison: &Comparison, seen: &[Metric]) -> String {
     for row in &mut answer.rows {
         row.remove(1);
     }
+    let text = answer_text(comparison, &answer, Warnings::Inline);
+    if comparison.has_failed_input() {
+        return text;
+    }
     let seen = seen.iter().filter_map(|metric| charts.iter().find(|chart| chart.column == Column::Metric(*metric)));
     let unconfirmed =
         section("Different on the screen, but not clearly over all seeds", seen.filter_map(unconfirmed_row));
-    answer_text(comparison, &answer) + unconfirmed.trim_start()
+    text + unconfirmed.trim_start()
 }
 
 /// The label, the two means and the verdict of a chart without a clear difference.
@@ -53,9 +57,9 @@ fn unconfirmed_row(chart: &Chart) -> Option<Vec<String>> {
     Some(vec![chart.label(), format!("{} vs {}", mean(chart.baseline(row)), mean(row)), chart.qualified_verdict(row)])
 }
 
-fn answer_text(comparison: &Comparison, answer: &Answer) -> String {
+fn answer_text(comparison: &Comparison, answer: &Answer, warnings: Warnings) -> String {
     let mut out = format!("{}\n{}", answer.heading, indented(&answer.rows));
-    out.extend(answer.remarks.iter().chain(&cautions(comparison)).map(|line| format!("{line}\n")));
+    out.extend(answer.remarks.iter().chain(&cautions(comparison, warnings)).map(|line| format!("{line}\n")));
     out
 }
 

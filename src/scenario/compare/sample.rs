@@ -5,7 +5,9 @@ use super::meter::{latency, seconds};
 use super::{Meter, Metric, rounded};
 use crate::engine::Seed;
 use crate::scenario::run::Options;
+use crate::scenario::run::releases::MissedRelease;
 use crate::scenario::{EndCondition, ExpectationOutcome, Measure, Outcome, Plan, Warning};
+use crate::session::Session;
 use crate::swarm::world::World;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -129,11 +131,36 @@ impl Sample {
             sampler.observe(session.world());
             observer(session.world());
         });
-        sampler.finish(plan, &run)
+        Ok(sampler.complete(Self::of_outcome(plan, &run)?, &run.session))
+    }
+
+    /// The results of a plan's own checks and measures. Fails with the limit or the invariant that stopped the run early.
+    pub(super) fn of_outcome(plan: &Plan, run: &Outcome) -> Result<Self, String> {
+        if let Some(reason) = &run.broken {
+            return Err(reason.clone());
+        }
+        let durations = plan.measures.iter().zip(&run.measured).filter(|(measure, _)| is_declared(measure));
+        let durations = durations.map(|(_, measured)| measured.took().map(|took| rounded(seconds(took))));
+        let mut sample = Self {
+            measures: durations.chain(run.observations.values.iter().copied()).collect(),
+            warnings: run.observations.warnings.clone(),
+            ..Self::default()
+        };
+        sample.set_failed_releases(&run.missed_releases);
+        for (metric, reading) in checks(run) {
+            sample.metrics[metric as usize] = reading;
+        }
+        Ok(sample)
+    }
+
+    pub(super) fn set_failed_releases(&mut self, missed: &[MissedRelease]) {
+        self.failed_releases =
+            missed.iter().map(|it| (it.service.name().to_string(), it.state.name().to_owned())).collect();
     }
 }
 
 /// Collects the sample of a run in progress.
+#[derive(Default)]
 pub(super) struct Sampler {
     meter: Meter,
     lifecycles: Lifecycles,
@@ -154,30 +181,17 @@ impl Sampler {
         self.lifecycles.observe(world);
     }
 
-    /// Fails with the limit or the invariant that stopped the run early.
-    pub(super) fn finish(self, plan: &Plan, run: &Outcome) -> Result<Sample, String> {
+    /// Adds the metrics of a run that has ended to its other results.
+    pub(super) fn complete(self, mut sample: Sample, session: &Session) -> Sample {
         let Self { meter, mut lifecycles } = self;
-        if let Some(reason) = &run.broken {
-            return Err(reason.clone());
-        }
-        let world = run.session.world();
-        let durations = plan.measures.iter().zip(&run.measured).filter(|(measure, _)| is_declared(measure));
-        let durations = durations.map(|(_, measured)| measured.took().map(|took| rounded(seconds(took))));
-        let missed = run.missed_releases.iter();
-        let mut sample = Sample {
-            measures: durations.chain(run.observations.values.iter().copied()).collect(),
-            warnings: run.observations.warnings.clone(),
-            failed_releases: missed.map(|it| (it.service.name().to_string(), it.state.name().to_owned())).collect(),
-            fingerprint: Some(run.session.fingerprint().to_string()),
-            ..Sample::default()
-        };
+        let world = session.world();
+        sample.fingerprint = Some(session.fingerprint().to_string());
         let latencies = [(Metric::LatencyP50, 500), (Metric::LatencyP99, 990)];
         let readings = meter
             .values(world)
             .into_iter()
             .chain(lifecycles.finish(world.now()))
-            .chain(latencies.map(|(metric, permille)| (metric, latency(world, permille))))
-            .chain(checks(run));
+            .chain(latencies.map(|(metric, permille)| (metric, latency(world, permille))));
         for (metric, reading) in readings {
             sample.metrics[metric as usize] = reading.rounded();
         }
@@ -185,7 +199,7 @@ impl Sampler {
         // The wait of a task that was removed without a node is a lower bound too.
         let has_unplaced = sample.metrics[Metric::UnplacedTasks as usize].value.is_some_and(|count| count > 0.0);
         sample.metrics[Metric::PendingTime as usize].is_incomplete |= has_unplaced;
-        Ok(sample)
+        sample
     }
 }
 

@@ -37,6 +37,7 @@ impl Comparison {
         let is_unpaired = !is_released && pairs.iter().any(|[own, base]| own.value.is_some() != base.value.is_some());
         let verdict = match difference.map(Estimate::verdict) {
             _ if variant == baseline => None,
+            _ if self.has_failed_input() => difference.map(|_| Verdict::Incomplete),
             // The same events have the same outcome, also in what was not measured.
             Some(Verdict::Identical) if self.samples().all(|(_, runs)| runs.get(variant) == runs.get(baseline)) => {
                 Some(Verdict::Identical)

@@ -10,6 +10,7 @@ use super::{Observations, Options, Outcome, PlannedFaults, Run};
 use crate::engine::{Duration, Time};
 use crate::scenario::{ExpectationOutcome, Plan, chaos};
 use crate::session::Session;
+use crate::session::rerun::Pinned;
 use crate::session::undisturbed::Undisturbed;
 use std::collections::BTreeMap;
 
@@ -20,6 +21,7 @@ pub(crate) struct Execution<'a> {
     planned: PlannedFaults,
     verdicts: Option<VerdictLog>,
     runner: Runner<'a>,
+    end: Time,
     /// The invariant violation or limit that stopped the run early.
     stop_reason: Option<String>,
     /// Whether this is a negative control, whose releases fail by design.
@@ -42,7 +44,20 @@ impl<'a> Execution<'a> {
         let mut session =
             Session::with_trace(&config, options.trace || words.any(|word| matches!(word, "why" | "journalctl")));
         runner.set_up(&mut session, plan);
-        Self { plan, session, planned, verdicts: None, runner, stop_reason: None, is_control: false }
+        let end = Time::ZERO + plan.duration;
+        Self { plan, session, planned, verdicts: None, runner, end, stop_reason: None, is_control: false }
+    }
+
+    /// Makes these settings at the start, and keeps the steps from changing them. `equivalent` is the plan with set-up
+    /// commands for the same settings, which the reruns that judge a release need.
+    pub(crate) fn pinned(mut self, pinned: &Pinned, equivalent: &'a Plan) -> Self {
+        self.session.pin(pinned);
+        Self { plan: equivalent, ..self }
+    }
+
+    /// Ends the run at this time, if that is before the plan's own end.
+    pub(crate) fn ending_at(self, end: Time) -> Self {
+        Self { end: end.min(self.end), ..self }
     }
 
     /// Also records each change of the two verdicts, for the summary of a report. That does not change the run.
@@ -70,7 +85,7 @@ impl<'a> Execution<'a> {
     /// Handles about this many events, with the same effect as in an uninterrupted run. It records no verdicts. Returns
     /// true once the run has ended.
     pub(crate) fn run_slice(&mut self, events: u64, observer: &mut dyn FnMut(&Session)) -> bool {
-        let end = Time::ZERO + self.plan.duration;
+        let end = self.end;
         let limit = self.session.position() + events;
         let mut has_paused = false;
         let result = self.runner.run_while(&mut self.session, end, |session| {
@@ -96,7 +111,7 @@ impl<'a> Execution<'a> {
     /// Runs to the end without the disturbances, and returns the updates. There are none if the run stops early.
     pub(super) fn finish_undisturbed(mut self, undisturbed: Undisturbed) -> Vec<Update> {
         self.session.leave_undisturbed(undisturbed);
-        self.run_until(Time::ZERO + self.plan.duration, &mut |_| {});
+        self.run_until(self.end, &mut |_| {});
         if self.stop_reason.is_some() {
             return Vec::new();
         }
@@ -106,7 +121,7 @@ impl<'a> Execution<'a> {
     /// Like [`Self::finish`], and also calls `observer` at this interval, since an idle cluster has no events.
     pub(crate) fn finish_sampled(mut self, every: Duration, observer: &mut dyn FnMut(&Session)) -> Outcome {
         let mut next = Time::ZERO + every;
-        while every > Duration::ZERO && next < Time::ZERO + self.plan.duration && self.stop_reason.is_none() {
+        while every > Duration::ZERO && next < self.end && self.stop_reason.is_none() {
             self.run_until(next, observer);
             next += every;
         }
@@ -115,13 +130,13 @@ impl<'a> Execution<'a> {
 
     /// Runs to the end.
     pub(crate) fn finish(mut self, observer: &mut dyn FnMut(&Session)) -> Outcome {
-        self.run_until(Time::ZERO + self.plan.duration, observer);
+        self.run_until(self.end, observer);
         self.outcome()
     }
 
     /// The outcome of a run that has ended.
     pub(crate) fn outcome(self) -> Outcome {
-        let Self { plan, mut session, planned, mut verdicts, mut runner, stop_reason: broken, is_control } = self;
+        let Self { plan, mut session, planned, mut verdicts, mut runner, stop_reason: broken, is_control, .. } = self;
         let PlannedFaults { faults, mut stall } = planned;
         if let Some(verdicts) = verdicts.as_mut().filter(|_| broken.is_none()) {
             verdicts.sample(&session);

@@ -8,7 +8,8 @@ mod settings;
 
 pub(super) use commands::ReleaseCommands;
 pub(super) use intent::{Intent, Judgement};
-pub(super) use log::{ReleaseLog, Update};
+pub(in crate::scenario) use log::ReleaseLog;
+pub(super) use log::Update;
 pub(super) use rerun::Reruns;
 
 use crate::engine::Time;

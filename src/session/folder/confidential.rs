@@ -109,13 +109,15 @@ impl Recording {
     pub(crate) fn imported_files(&self) -> Vec<String> {
         let paths: BTreeSet<String> =
             self.imports().0.into_iter().map(|(path, _)| path.trim_start_matches("./").to_owned()).collect();
-        paths.into_iter().filter(|path| split(path).1 != MANIFEST_FILE && !path.starts_with('`')).collect()
+        let named = paths.into_iter().filter(|path| split(path).1 != MANIFEST_FILE && !path.starts_with('`'));
+        named.chain(self.embedded_traces()).collect()
     }
 
     /// The imported files that look confidential or that a stack uses as secrets, and then those that Git ignores.
+    /// The scenario's traces come last, because they describe a real cluster.
     pub(crate) fn confidential_files(&self) -> Vec<String> {
         let (files, private) = self.imports();
-        confidential_among(files, private)
+        [confidential_among(files, private), self.embedded_traces()].concat()
     }
 }
 
@@ -124,6 +126,8 @@ impl Recording {
 pub(crate) struct Scanner {
     /// The inputs with content in the last scanned recording.
     imports: Vec<Entry>,
+    /// The number of its marks, one of which may hold the scenario.
+    marks: usize,
     found: Vec<String>,
 }
 
@@ -131,7 +135,8 @@ impl Scanner {
     /// See [`Recording::confidential_files`].
     pub(crate) fn confidential_files(&mut self, recording: &Recording) -> &[String] {
         let imports = recording.inputs.iter().filter(|it| matches!(it.input, Input::Put { .. } | Input::HandIn { .. }));
-        if imports.clone().ne(&self.imports) {
+        if imports.clone().ne(&self.imports) || recording.marks.len() != self.marks {
+            self.marks = recording.marks.len();
             self.imports = imports.cloned().collect();
             self.found = recording.confidential_files();
         }

@@ -8,6 +8,7 @@
 mod image;
 mod shape;
 
+use super::experiment::ExperimentSetup;
 use super::{Entry, Input, Mark, Moment, Recording};
 use crate::engine::{Duration, Seed, Time, limits};
 use crate::net::HostId;
@@ -154,7 +155,9 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     let fingerprint = file.fingerprint.map(|text| text.parse()).transpose();
     let fingerprint = fingerprint.map_err(|error| invalid("fingerprint", format!("{error}")))?;
     let (start, inputs, marks) = (Arc::new(start), Arc::new(inputs), Arc::new(marks));
-    Ok(Recording { model: file.model, start, inputs, marks, end, fingerprint })
+    let recording = Recording { model: file.model, start, inputs, marks, end, fingerprint };
+    ExperimentSetup::read(&recording).map_err(|problem| invalid("mark", problem))?;
+    Ok(recording)
 }
 
 /// Parser state for checking that inputs are in order and refer to open terminals.

@@ -28,7 +28,7 @@ impl Session {
         let mut variant = original.clone();
         let terminal = variant.open(HostId(0), None);
         variant.pinned = Pinned { fault_terminal: Some(terminal), ..Pinned::default() };
-        let mut rerun = Rerun { original, variant, terminals: Vec::new() };
+        let mut rerun = Rerun { original, variant, terminals: Default::default() };
         let script = Script { inputs: self.inputs.clone(), end: self.moment() };
         let mut injections = injections.iter().peekable();
         // The variant can be far busier than the original, for example if a crash loop is no longer interrupted.

@@ -263,13 +263,19 @@ impl Timeline {
     ///
     /// Fails if the subject is unknown.
     pub fn why(&mut self, subject: &str) -> Result<String, String> {
+        self.why_for(subject, None)
+    }
+
+    /// Like [`Self::why`], for a terminal of this width.
+    pub(crate) fn why_for(&mut self, subject: &str, width: Option<u16>) -> Result<String, String> {
         if self.is_restricted() {
             return Err(t!(restricted_recording).render(self.locale));
         }
         if let Ok(list) = parse_script(&format!("why {subject}")) {
             self.prepare_why(&list);
         }
-        crate::observe::why::explanation::rendered(self.session().diagnose(subject), self.locale())
+        let explanation = self.session().diagnose(subject).map_err(|error| error.render(self.locale))?;
+        Ok(explanation.render_for(self.locale, width))
     }
 
     /// Like [`Session::node_scores`] at the displayed moment, replaying from the nearest checkpoint.
@@ -378,6 +384,7 @@ impl Timeline {
         };
         // Replaying its own inputs has not made them someone else's.
         self.head.has_foreign_inputs = head.has_foreign_inputs;
+        self.head.inherit_experiment_setup(&head);
         let position = self.head.position();
         let is_before_fork = |mark: &Mark| mark.position <= position;
         if !self.head.marks.iter().all(is_before_fork) {
@@ -429,6 +436,7 @@ impl Timeline {
     /// Returns to an earlier copy of this timeline, and to the moment that it showed. The present becomes a branch.
     pub(crate) fn return_to(&mut self, mut earlier: Self) {
         earlier.set_locale(self.locale);
+        earlier.set_sides(self.sides().clone());
         earlier.branches = std::mem::take(&mut self.branches);
         earlier.branches_created = self.branches_created;
         let later = std::mem::replace(self, earlier);
@@ -439,6 +447,7 @@ impl Timeline {
     pub fn switch(&mut self, name: &str) -> bool {
         let Some(branch) = self.branches.iter_mut().find(|branch| branch.name == name) else { return false };
         std::mem::swap(&mut self.head, &mut branch.head);
+        self.head.set_sides(branch.head.experiment_setup().sides.clone());
         std::mem::swap(&mut self.journal, &mut branch.journal);
         self.view = None;
         let shared = common_position(&self.head, &branch.head);

@@ -255,7 +255,7 @@ impl Lab {
             views::Request::Say(text) => self.say(text),
             views::Request::Open(popup) => self.popup = Some(popup),
             views::Request::Explain(subject) => {
-                let dialog = self.views.details(&mut self.timeline, self.labels, self.theme, subject, false);
+                let dialog = self.views.details(&mut self.timeline, self.labels, self.theme, subject, false, self.size);
                 self.popup = Some(Popup::Text(dialog));
             }
             views::Request::Copy(text) => self.copy(text),
@@ -361,7 +361,8 @@ impl Lab {
                 self.popup = Some(popup);
             }
             Request::Explain { subject, events } => {
-                let dialog = self.views.details(&mut self.timeline, self.labels, self.theme, subject, events);
+                let dialog =
+                    self.views.details(&mut self.timeline, self.labels, self.theme, subject, events, self.size);
                 self.popup = Some(Popup::Text(dialog));
             }
             Request::Find(query) => {

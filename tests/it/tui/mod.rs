@@ -3,6 +3,7 @@
 mod classroom;
 mod detours;
 mod editor;
+mod experiments;
 mod lesson_panel;
 mod lesson_screens;
 mod line_editor;

@@ -77,8 +77,10 @@ fn a_question_in_which_the_user_has_typed_is_run_as_a_session() {
     let (screen, sandbox) = (ui.screen(), Sandbox::empty("question-changed"));
     let file = ui.press("s")["downloads"][0].take();
     sandbox.write(file[0].as_str().unwrap(), file[1].as_str().unwrap());
-    assert!(file[1].as_str().unwrap().contains("web=6") && !file[1].as_str().unwrap().contains("kill"));
-    assert_repeats(&sandbox, ui.press("y")["copied"].as_str().unwrap(), &screen);
+    assert!(file[1].as_str().unwrap().contains("web=6"));
+    let report = assert_repeats(&sandbox, ui.press("y")["copied"].as_str().unwrap(), &screen);
+    // The scenario's fault came after the fork.
+    assert!(!report.contains("Tasks lost"), "{report}");
 }
 
 #[test]

@@ -39,7 +39,6 @@ export function SeedsDialog({ lab }: { lab: Lab }) {
 }
 
 function Result({ progress, count }: { progress: SeedsProgress; count: number }) {
-  if ("failed" in progress) return <p class="warning">{progress.failed}</p>;
   if ("running" in progress) {
     return (
       <label class="progress">

@@ -43,7 +43,7 @@ const isOneOf = (input: Input, names: string[]) =>
 /** Kept in `history.state`, so that each tab reloads its own lab while the address stays a link that others can open. */
 export interface TabState extends Position {
   lab?: string;
-  /** The lines of the compared policies. They are not part of the recording. */
+  /** The lines of the compared policies. A lab in which nothing else has changed is not saved for them. */
   compared?: string[];
 }
 

@@ -125,7 +125,7 @@ struct Followed {
 
 /// The updates of a run, oldest first.
 #[derive(Clone, Debug, Default)]
-pub(in crate::scenario::run) struct ReleaseLog {
+pub(in crate::scenario) struct ReleaseLog {
     revision: u64,
     known: Releases,
     services: BTreeMap<ServiceKey, Followed>,
@@ -135,7 +135,7 @@ pub(in crate::scenario::run) struct ReleaseLog {
 impl ReleaseLog {
     /// Must be called after every event, so that it sees a removed service before Swarm has removed its tasks.
     #[inline]
-    pub(in crate::scenario::run) fn follow(&mut self, world: &World) {
+    pub(in crate::scenario) fn follow(&mut self, world: &World) {
         if self.revision != world.env.changes.belief {
             self.revision = world.env.changes.belief;
             self.read(world);
@@ -187,6 +187,13 @@ impl ReleaseLog {
         };
         followed.last_update = Some(index);
         self.updates[index].follow(world, store, service, record);
+    }
+
+    /// The releases that did not arrive, oldest first.
+    pub(in crate::scenario) fn into_missed(mut self, world: &World) -> Vec<MissedRelease> {
+        let mut missed = Vec::from_iter(self.finish(world).into_iter().filter_map(|update| update.missed));
+        missed.sort_by_key(|release| release.at);
+        missed
     }
 
     pub(in crate::scenario::run) fn finish(&mut self, world: &World) -> Vec<Update> {

@@ -3,9 +3,9 @@
 use super::{Context, Request, centred_pane, draw_keys, scroll};
 use crate::i18n::{Text, t};
 use crate::report::compare::summary;
-use crate::scenario::compare::{Metric, Settings, SlicedComparison};
+use crate::scenario::compare::{Metric, SlicedComparison};
 use crate::tui::canvas::Canvas;
-use crate::tui::experiment::{Experiment, SEEDS, SIDES};
+use crate::tui::experiment::{SEEDS, SeedsRequest};
 use crate::tui::input::KeyEvent;
 use crate::tui::keymap::{self, Action};
 use crate::tui::messages::Messages;
@@ -23,16 +23,17 @@ enum Progress {
     Running(SlicedComparison),
     /// With the summary.
     Finished(String),
-    Failed(Text),
 }
 
 pub(in crate::tui) struct SeedsDialog {
     /// The name of each side's policy.
     sides: Vec<Text>,
+    /// See [`SeedsRequest::notes`].
+    notes: Vec<Text>,
     command: String,
-    /// See [`Experiment::file`].
+    /// See [`SeedsRequest::file`].
     file: Option<(String, String)>,
-    /// See [`Experiment::differing`].
+    /// See [`SeedsRequest::differing`].
     differing: Vec<Metric>,
     progress: Progress,
     /// The first line that is shown.
@@ -46,7 +47,7 @@ pub(in crate::tui) struct SeedsView {
     sides: Vec<String>,
     progress: SeedsProgress,
     command: String,
-    /// The name and text of the scenario that the command reads, unless that is built in.
+    /// The name and text of the recording that the command reads, unless it reads a scenario.
     file: Option<(String, String)>,
 }
 
@@ -60,7 +61,6 @@ enum SeedsProgress {
         summary: String,
         legend: String,
     },
-    Failed(String),
 }
 
 /// Replaces the symbols of a summary.
@@ -69,14 +69,9 @@ fn in_ascii(text: &str) -> String {
 }
 
 impl SeedsDialog {
-    pub fn new(Experiment { plan, policies, command, file, differing }: Experiment) -> Self {
-        let mut sides = Vec::new();
-        for (side, (candidate, settings)) in SIDES.into_iter().zip(&policies) {
-            let note = if *settings == Settings::swarm() { Text::default() } else { t!(scheduler_not_swarm) };
-            sides.push(Text::join([format!("{side}: {}", candidate.name).into(), note], " "));
-        }
-        let progress = Progress::Running(SlicedComparison::new(plan, policies, SEEDS));
-        Self { sides, command, file, differing, progress, first: 0 }
+    pub fn new(SeedsRequest { experiment, policies, labels, notes, command, file, differing }: SeedsRequest) -> Self {
+        let progress = Progress::Running(SlicedComparison::new(experiment, policies, SEEDS));
+        Self { sides: labels, notes, command, file, differing, progress, first: 0 }
     }
 
     pub fn is_running(&self) -> bool {
@@ -87,9 +82,9 @@ impl SeedsDialog {
         let progress = match &self.progress {
             Progress::Running(runs) => SeedsProgress::Running(runs.finished_seeds()),
             Progress::Finished(summary) => {
-                SeedsProgress::Finished { summary: summary.clone(), legend: labels.render(&t!(seeds_legend)) }
+                let legend = Text::join(self.notes.iter().chain([&t!(seeds_legend)]), " ");
+                SeedsProgress::Finished { summary: summary.clone(), legend: labels.render(&legend) }
             }
-            Progress::Failed(error) => SeedsProgress::Failed(labels.render(error)),
         };
         let sides = self.sides.iter().map(|side| labels.render(side)).collect();
         SeedsView { sides, progress, command: self.command.clone(), file: self.file.clone() }
@@ -100,12 +95,8 @@ impl SeedsDialog {
         while let Progress::Running(runs) = &mut self.progress
             && has_time()
         {
-            match runs.advance() {
-                Poll::Pending => {}
-                Poll::Ready(Ok(comparison)) => {
-                    self.progress = Progress::Finished(summary(&comparison, &self.differing))
-                }
-                Poll::Ready(Err(policy)) => self.progress = Progress::Failed(t!(seeds_overridden, policy)),
+            if let Poll::Ready(comparison) = runs.advance() {
+                self.progress = Progress::Finished(summary(&comparison, &self.differing));
             }
         }
     }
@@ -127,6 +118,7 @@ impl SeedsDialog {
 
     fn paragraphs(&self, theme: Theme) -> Vec<(Text, StyleRole)> {
         let mut paragraphs: Vec<_> = self.sides.iter().map(|side| (side.clone(), StyleRole::Strong)).collect();
+        paragraphs.extend(self.notes.iter().map(|note| (note.clone(), StyleRole::Plain)));
         let gap = (Text::default(), StyleRole::Plain);
         paragraphs.push(gap.clone());
         match &self.progress {
@@ -139,11 +131,9 @@ impl SeedsDialog {
             }
             Progress::Finished(summary) => {
                 paragraphs.extend(summary.lines().map(|line| (line.into(), StyleRole::Plain)));
-                paragraphs.push((t!(seeds_legend), StyleRole::Quiet));
-            }
-            Progress::Failed(error) => {
-                paragraphs.push((error.clone(), StyleRole::Bad));
-                return paragraphs;
+                if summary.contains('→') {
+                    paragraphs.push((t!(seeds_legend), StyleRole::Quiet));
+                }
             }
         }
         paragraphs.push(gap);

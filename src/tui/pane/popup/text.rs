@@ -5,9 +5,11 @@ use crate::i18n::{Text, t};
 use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::input::KeyEvent;
 use crate::tui::keymap::{self, Action};
-use crate::tui::text::{text_offset, wrap_line};
+use crate::tui::text::wrap_line;
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
+
+const MAX_WIDTH: u16 = 110;
 
 pub(in crate::tui) struct TextDialog {
     title: String,
@@ -21,6 +23,11 @@ pub(in crate::tui) struct TextDialog {
 impl TextDialog {
     pub fn new(title: String, text: String, subject: Option<(Subject, bool)>) -> Self {
         Self { title, text, first: 0, subject }
+    }
+
+    /// The width of the text on this screen.
+    pub fn width_in(screen: Rect) -> u16 {
+        screen.width.saturating_sub(4).min(MAX_WIDTH)
     }
 
     pub(super) fn key(&mut self, cx: &Context<'_>, key: &KeyEvent) -> Option<Request> {
@@ -37,9 +44,8 @@ impl TextDialog {
     }
 
     pub(super) fn draw(&self, cx: &Context<'_>, canvas: &mut Canvas<'_>, area: Rect) {
-        let width = usize::from(area.width.saturating_sub(4)).min(110);
-        let text = if width < WRAP_WIDTH { &unwrap_lines(&self.text) } else { &self.text };
-        let lines: Vec<String> = text.lines().skip(self.first).flat_map(|line| wrap_line(line, width)).collect();
+        let width = usize::from(Self::width_in(area));
+        let lines: Vec<String> = self.text.lines().skip(self.first).flat_map(|line| wrap_line(line, width)).collect();
         let inside = centred_pane(canvas, area, &self.title, width + 1, lines.len().max(3) + 1);
         let height = inside.height.saturating_sub(1);
         for (row, line) in (0..height).zip(&lines) {
@@ -53,27 +59,4 @@ impl TextDialog {
         let keys = format!("{}  {}", cx.labels.text_keys, cx.labels.render(&toggle));
         draw_keys(canvas, inside, lines.len().saturating_sub(height.into()), keys.trim_end());
     }
-}
-
-/// The width at which explanations are already wrapped.
-const WRAP_WIDTH: usize = 80;
-
-/// Rejoins an explanation's wrapped lines, so that it can be rewrapped for a narrower terminal.
-fn unwrap_lines(text: &str) -> String {
-    let mut lines: Vec<String> = Vec::new();
-    for line in text.lines() {
-        let indent = line.len() - line.trim_start().len();
-        // "at TIME" was wrapped together with the word before it.
-        let mut words = line.split_whitespace();
-        let first = words.next().unwrap_or_default().chars().count();
-        let word = first + if words.next() == Some("at") { 4 + words.next().map_or(0, str::len) } else { 0 };
-        let continues = |last: &&mut String| {
-            indent == text_offset(last) + 2 && !last.trim().is_empty() && last.chars().count() + 1 + word > WRAP_WIDTH
-        };
-        match lines.last_mut().filter(continues) {
-            Some(last) => *last += &format!(" {}", line.trim_start()),
-            None => lines.push(line.to_owned()),
-        }
-    }
-    lines.join("\n")
 }

@@ -9,7 +9,7 @@ use crate::tui::DiagramSubject;
 use crate::tui::branch::ComparedBranch;
 use crate::tui::canvas::{Direction, DrawResult, Hit, Subject, nearest_item};
 use crate::tui::events::{concerns, describe_record};
-use crate::tui::experiment::{Experiment, SEEDS};
+use crate::tui::experiment::{SEEDS, SeedsRequest};
 use crate::tui::keymap::{Action, Keymap, SEEDS_KEY, TRAFFIC_KEY};
 use crate::tui::messages::Messages;
 use crate::tui::pane::footer::Hint;
@@ -103,9 +103,9 @@ impl ViewPane {
 
     /// Runs the two policies that the view shows over many seeds.
     pub fn run_seeds(&self, cx: Context<'_>, keymap: &Keymap) -> Request {
-        let experiment = match &self.scheduling.comparison {
+        let request = match &self.scheduling.comparison {
             Some(comparison) if self.shows_rerun() => {
-                Experiment::new(comparison, cx.timeline.present(), self.scheduling.unchanged_plan(cx.timeline))
+                SeedsRequest::new(comparison, cx.timeline.present(), self.scheduling.opened_plan())
             }
             _ => Err(t!(
                 seeds_no_comparison,
@@ -113,8 +113,8 @@ impl ViewPane {
                 key = keymap.key_of(Action::Compare)
             )),
         };
-        match experiment {
-            Ok(experiment) => Request::Open(Popup::Seeds(SeedsDialog::new(experiment))),
+        match request {
+            Ok(request) => Request::Open(Popup::Seeds(SeedsDialog::new(request))),
             Err(reason) => Request::Say(cx.labels.render(&reason)),
         }
     }

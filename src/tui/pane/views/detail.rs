@@ -17,6 +17,10 @@ use crate::tui::pane::popup::TextDialog;
 use crate::tui::snapshot::ClusterSnapshot;
 use crate::tui::theme::Theme;
 use crate::tui::view::{SCHEDULER, ViewContext, without_digest};
+use ratatui::layout::Rect;
+
+/// Longer lines are hard to read.
+const EXPLANATION_WIDTH: u16 = 80;
 
 /// Maximum number of causes, and of effects, shown for an event.
 const MAX_STEPS: usize = 12;
@@ -153,7 +157,7 @@ fn link_details(cx: &ViewContext<'_>, theme: Theme, a: &str, b: &str) -> String 
 }
 
 /// Says where a task is in A and in B, and then how each side decided. With `events`, each has its whole chain of events.
-fn compared_task(labels: &Messages, comparison: &Comparison, task: &str, events: bool) -> String {
+fn compared_task(labels: &Messages, comparison: &Comparison, task: &str, events: bool, width: u16) -> String {
     let mut summary = String::new();
     let mut decisions = String::new();
     for (side, name) in SIDES.into_iter().enumerate() {
@@ -165,7 +169,8 @@ fn compared_task(labels: &Messages, comparison: &Comparison, task: &str, events:
         if !events {
             explanation.skip_to_table();
         }
-        decisions += &format!("\n{}{}", side_heading(labels, comparison, side), explanation.render(labels.locale()));
+        let text = explanation.render_for(labels.locale(), Some(width));
+        decisions += &format!("\n{}{text}", side_heading(labels, comparison, side));
         decisions.extend(session.node_scores(task, None).map(|scores| score_lines(labels, session, &scores)));
     }
     summary + &decisions
@@ -200,8 +205,10 @@ impl ViewPane {
         theme: Theme,
         subject: Subject,
         events: bool,
+        screen: Rect,
     ) -> TextDialog {
-        let text = self.details_text(timeline, labels, theme, &subject, events);
+        let width = TextDialog::width_in(screen).min(EXPLANATION_WIDTH);
+        let text = self.details_text(timeline, labels, theme, &subject, events, width);
         let title = match &subject {
             Subject::Event(event) => labels.render(&t!(ui_event_title, number = event.whole().0)),
             Subject::Entry(number) => labels.render(&t!(ui_entry_title, number)),
@@ -220,6 +227,7 @@ impl ViewPane {
         theme: Theme,
         subject: &Subject,
         events: bool,
+        width: u16,
     ) -> String {
         let cx = self.context(timeline, labels, false);
         match subject {
@@ -248,7 +256,7 @@ impl ViewPane {
             && self.current == SCHEDULER
         {
             if let Subject::Task(_, name) = subject {
-                return compared_task(labels, comparison, name, events);
+                return compared_task(labels, comparison, name, events, width);
             }
             // Only the nodes of the session as it was typed can be selected.
             if let Some(side) = (0..SIDES.len()).find(|side| comparison.line(*side).is_none()) {
@@ -261,6 +269,6 @@ impl ViewPane {
             subject => subject.name(),
         };
         let query = if events { query + " --events" } else { query };
-        state + &timeline.why(&query).unwrap_or_else(|error| error + "\n")
+        state + &timeline.why_for(&query, Some(width)).unwrap_or_else(|error| error + "\n")
     }
 }

@@ -40,7 +40,7 @@ fn run_slices(lab: &mut Lab, count: u32) {
     lab.advance(Duration::from_millis(50), &|| left.replace(left.get().saturating_sub(1)) > 0);
 }
 
-/// Runs the seeds, and checks the dialog against its command. Returns the command.
+/// Runs the seeds, and checks the dialog against its command. Returns the command's report.
 #[track_caller]
 fn run_seeds(lab: &mut Lab, folder: &str) -> String {
     press(lab, "S");
@@ -49,8 +49,7 @@ fn run_seeds(lab: &mut Lab, folder: &str) -> String {
     press(lab, "s y esc");
     lab.take_files().iter().for_each(|(name, text)| sandbox.write(name, text));
     let command = lab.take_copied().unwrap_or_else(|| panic!("{screen}"));
-    assert_repeats(&sandbox, &command, &screen);
-    command
+    assert_repeats(&sandbox, &command, &screen)
 }
 
 #[test]
@@ -58,11 +57,11 @@ fn run_seeds(lab: &mut Lab, folder: &str) -> String {
 fn the_command_has_the_policies_on_the_screen_and_gives_the_same_figures() {
     let mut lab = lab(&["policy spread; queue priority", CREATE]);
     rerun(&mut lab, "policy fullest = node.tasks + 1; queue mine blocking = task.cpu; rebalance on-join budget=2");
-    let command = run_seeds(&mut lab, "seeds-custom");
-    assert!(command.contains("--policy spread+priority --policy 'policy fullest = node.tasks + 1; queue"), "{command}");
+    let report = run_seeds(&mut lab, "seeds-custom");
+    assert!(report.contains("spread+priority") && report.contains("fullest+mine+blocking+on-join"), "{report}");
     rerun(&mut lab, "policy binpack; queue first-come blocking; rebalance every=1m30s");
-    let command = run_seeds(&mut lab, "seeds-built-in");
-    assert!(command.ends_with("--policy binpack+first-come+blocking+every=1m30s"), "{command}");
+    let report = run_seeds(&mut lab, "seeds-built-in");
+    assert!(report.contains("binpack+first-come+blocking+every=1m30s"), "{report}");
 }
 
 #[test]
@@ -90,21 +89,21 @@ fn the_runs_show_their_progress_and_can_be_cancelled() {
 #[ignore = "slow"]
 fn a_side_whose_policy_changes_is_not_reported_as_one_policy() {
     let script = "echo 'policy spread' > change.sh; . ./change.sh";
-    for lines in [[CREATE, "policy spread"], [CREATE, script], [script, CREATE]] {
+    let changed = "swarm, then spread";
+    for (lines, name) in
+        [([CREATE, "policy spread"], changed), ([CREATE, script], changed), ([script, CREATE], "spread")]
+    {
         let mut lab = lab(&lines);
         rerun(&mut lab, "policy binpack");
-        assert!(screen(&mut lab).contains("spread"), "{}", screen(&mut lab));
-        press(&mut lab, "S");
-        run_slices(&mut lab, u32::MAX);
-        let text = screen(&mut lab);
-        assert!(text.contains("changes") && !text.contains("swarmlab compare"), "{text}");
+        let report = run_seeds(&mut lab, "seeds-changing");
+        assert!(report.contains(&format!("Differences are from {name}, paired")), "{report}");
     }
     let mut lab = lab(&[CREATE, "policy spread"]);
     rerun(&mut lab, "policy binpack");
     press(&mut lab, "= tab");
     lab.paste("policy swarm");
     press(&mut lab, "enter S");
-    assert!(screen(&mut lab).contains("--policy swarm --policy binpack"), "{}", screen(&mut lab));
+    assert!(screen(&mut lab).contains("A: swarm  "), "{}", screen(&mut lab));
 }
 
 #[test]
@@ -115,10 +114,8 @@ fn a_recording_becomes_the_scenario_that_save_writes() {
     let recording = lab.timeline().recording();
     let sandbox = Sandbox::empty("new-from-recording");
     sandbox.write("lab.rec", &recording.to_text());
-    for command in ["sweep lab.rec --seeds 1..2", "compare lab.rec --policy swarm --policy binpack"] {
-        let result = sandbox.run(command, "");
-        assert!(result.status == Some(2) && result.stderr.contains("new NAME --from lab.rec"), "{}", result.stderr);
-    }
+    let result = sandbox.run("sweep lab.rec --seeds 1..2", "");
+    assert!(result.status == Some(2) && result.stderr.contains("new NAME --from lab.rec"), "{}", result.stderr);
     sandbox.ok("new x --from lab.rec", "");
     assert_eq!(Ok(sandbox.read("x.toml")), swarmlab::scenario::write::scenario(&recording, "x"));
     assert!(sandbox.ok("run x.toml", "").contains(&recording.fingerprint.unwrap().to_string()));

@@ -1,0 +1,217 @@
+//! What a lab keeps so that it can be repeated with other seeds: its scenario, and the two sides of its comparison.
+//!
+//! The released [`Recording`] has no field for these, so each travels as a [`Mark`] whose name is a prefix and JSON. A
+//! session holds them apart from its marks. They are placed at the end of the recording, so an earlier release keeps them
+//! when it continues the lab, and drops them when it forks.
+
+use super::{Entry, Input, Mark, Moment, Recording};
+use crate::engine::{Duration, Time};
+use crate::session::Session;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// The `mark` command takes one word, so it cannot write these.
+const SCENARIO_PREFIX: &str = "swarmlab scenario ";
+const SIDES_PREFIX: &str = "swarmlab sides ";
+
+/// The CSV files that a recording embeds, in total. More could make it too large to open.
+pub(crate) const MAX_EMBEDDED_BYTES: usize = 8 << 20;
+
+/// The text from which a scenario was read. The files of `[files]` are among the inputs of its run.
+#[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ScenarioSource {
+    /// The file's name without its folder, or the name of a built-in scenario.
+    pub(crate) name: String,
+    pub(crate) text: String,
+    /// The arguments of `--set`.
+    pub(crate) overrides: Vec<String>,
+    /// The CSV files of its workloads and hosts, by the names that it uses.
+    pub(crate) traces: BTreeMap<String, String>,
+}
+
+impl ScenarioSource {
+    pub(crate) fn fits_in_recording(&self) -> bool {
+        self.traces.values().map(String::len).sum::<usize>() <= MAX_EMBEDDED_BYTES
+    }
+}
+
+/// The scenario with whose run a session begins.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct ScenarioRun {
+    pub(crate) source: Arc<ScenarioSource>,
+    /// The number of leading inputs that it made. The others are the user's.
+    pub(crate) inputs: usize,
+    /// The last instant at which it starts a command.
+    pub(crate) end: Time,
+    /// Whether a fork or an undo has moved `end` before the scenario's own.
+    pub(crate) is_forked: bool,
+}
+
+#[derive(Serialize, Deserialize)]
+struct StoredRun<Source> {
+    inputs: usize,
+    end_nanos: i64,
+    forked: bool,
+    source: Source,
+}
+
+impl ScenarioRun {
+    /// What remains after a fork at `at` that keeps the first `kept` of these inputs.
+    pub(in crate::session) fn after_fork(&self, inputs: &[Entry], kept: usize, at: Time) -> Option<Self> {
+        if kept >= self.inputs && at >= self.end {
+            return Some(self.clone());
+        }
+        // An instant cannot be divided under another seed, so what is left of it counts as the user's.
+        let divides_instant = kept < self.inputs && inputs[kept].at.at == at;
+        let end = if divides_instant { at - Duration::from_nanos(1) } else { at };
+        if end < Time::ZERO {
+            return None;
+        }
+        let inputs = inputs[..self.inputs].partition_point(|entry| entry.at.at <= end);
+        Some(Self { source: self.source.clone(), inputs, end, is_forked: true })
+    }
+
+    /// The files of `[files]`, by their paths on the hosts.
+    pub(crate) fn files(&self, inputs: &[Entry]) -> BTreeMap<String, String> {
+        let mut files = BTreeMap::new();
+        for entry in &inputs[..self.inputs] {
+            if let Input::Put { path, content } = &entry.input {
+                files.insert(path.clone(), String::from_utf8_lossy(content).into_owned());
+            }
+        }
+        files
+    }
+}
+
+/// The scheduling commands of the sides A and B.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Sides {
+    /// An empty line stands for the session as it was typed. If both are empty, there is no comparison.
+    pub(crate) lines: [String; 2],
+    /// Every line that a side has had, oldest first.
+    pub(crate) tried: Vec<String>,
+}
+
+impl Sides {
+    pub(crate) fn set(&mut self, side: usize, line: &str) {
+        self.lines[side] = line.to_owned();
+        if !line.is_empty() && self.tried.iter().all(|known| known != line) {
+            self.tried.push(line.to_owned());
+        }
+    }
+
+    pub(crate) fn is_comparing(&self) -> bool {
+        self.lines.iter().any(|line| !line.is_empty())
+    }
+
+    /// The lines with a score or a value of the user's own. Picking a built-in one again costs no work.
+    pub(crate) fn own_lines(&self) -> Vec<String> {
+        self.tried.iter().filter(|line| line.contains('=')).cloned().collect()
+    }
+
+    /// Whether no work would be lost if these replaced `earlier`.
+    pub(crate) fn covers(&self, earlier: &Self) -> bool {
+        earlier.own_lines().iter().all(|line| self.tried.contains(line))
+    }
+}
+
+/// The scenario and the sides of a lab.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ExperimentSetup {
+    pub(crate) scenario: Option<ScenarioRun>,
+    pub(crate) sides: Sides,
+}
+
+impl Mark {
+    /// Whether it holds a part of an [`ExperimentSetup`], and names no moment.
+    pub(crate) fn is_experiment_setup(&self) -> bool {
+        self.name.starts_with(SCENARIO_PREFIX) || self.name.starts_with(SIDES_PREFIX)
+    }
+}
+
+impl ExperimentSetup {
+    /// The marks of a recording that ends at `at` and `position`.
+    pub(in crate::session) fn to_marks(&self, at: Moment, position: u64) -> Vec<Mark> {
+        let mut names = Vec::new();
+        if let Some(run) = self.scenario.as_ref().filter(|run| run.source.fits_in_recording()) {
+            let stored = StoredRun {
+                inputs: run.inputs,
+                end_nanos: run.end.nanos(),
+                forked: run.is_forked,
+                source: &*run.source,
+            };
+            names.push(format!("{SCENARIO_PREFIX}{}", to_json(&stored)));
+        }
+        if self.sides != Sides::default() {
+            names.push(format!("{SIDES_PREFIX}{}", to_json(&self.sides)));
+        }
+        names.into_iter().map(|name| Mark { name, at, position }).collect()
+    }
+
+    /// Fails with a description of the damage.
+    pub(super) fn read(recording: &Recording) -> Result<Self, String> {
+        let sides = stored(recording, SIDES_PREFIX).map_err(|error| format!("the sides are invalid: {error}"))?;
+        let run = stored(recording, SCENARIO_PREFIX).map_err(|error| format!("the scenario is invalid: {error}"))?;
+        let mut setup = Self { scenario: None, sides: sides.unwrap_or_default() };
+        if let Some(StoredRun::<ScenarioSource> { inputs, end_nanos, forked, source }) = run {
+            if inputs > recording.inputs.len() || !(0..=recording.end.at.nanos()).contains(&end_nanos) {
+                return Err("the scenario's run is longer than the recording".into());
+            }
+            let end = Time::from_nanos(end_nanos);
+            setup.scenario = Some(ScenarioRun { source: source.into(), inputs, end, is_forked: forked });
+        }
+        Ok(setup)
+    }
+}
+
+fn to_json(value: &impl Serialize) -> String {
+    serde_json::to_string(value).expect("strings and numbers are always JSON")
+}
+
+fn stored<'a, T: Deserialize<'a>>(recording: &'a Recording, prefix: &str) -> serde_json::Result<Option<T>> {
+    let json = recording.marks.iter().find_map(|mark| mark.name.strip_prefix(prefix));
+    json.map(serde_json::from_str).transpose()
+}
+
+impl Recording {
+    /// The setup is empty in a recording of an earlier release. [`Self::parse`] has refused a damaged one.
+    pub(crate) fn experiment_setup(&self) -> ExperimentSetup {
+        ExperimentSetup::read(self).unwrap_or_default()
+    }
+
+    /// The sides alone, without the cost of reading the scenario.
+    pub(crate) fn sides(&self) -> Sides {
+        stored(self, SIDES_PREFIX).ok().flatten().unwrap_or_default()
+    }
+
+    /// The names of the CSV files that are embedded with the scenario.
+    pub(crate) fn embedded_traces(&self) -> Vec<String> {
+        let run = self.experiment_setup().scenario;
+        run.map(|run| run.source.traces.keys().cloned().collect()).unwrap_or_default()
+    }
+}
+
+impl Session {
+    pub(crate) fn experiment_setup(&self) -> &ExperimentSetup {
+        &self.experiment_setup
+    }
+
+    /// Notes that everything so far is a run of this scenario.
+    pub(crate) fn set_scenario(&mut self, source: Arc<ScenarioSource>) {
+        let run = ScenarioRun { source, inputs: self.inputs.len(), end: self.world.now(), is_forked: false };
+        Arc::make_mut(&mut self.experiment_setup).scenario = Some(run);
+    }
+
+    pub(crate) fn set_sides(&mut self, sides: Sides) {
+        Arc::make_mut(&mut self.experiment_setup).sides = sides;
+    }
+
+    /// Takes over the setup of `later`, a history from whose past this one has been forked.
+    pub(in crate::session) fn inherit_experiment_setup(&mut self, later: &Self) {
+        let ExperimentSetup { scenario, sides } = later.experiment_setup();
+        let scenario =
+            scenario.as_ref().and_then(|run| run.after_fork(&later.inputs, self.inputs.len(), self.world.now()));
+        self.experiment_setup = Arc::new(ExperimentSetup { scenario, sides: sides.clone() });
+    }
+}
