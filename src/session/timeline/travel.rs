@@ -49,6 +49,12 @@ impl Timeline {
                 self.head.hand_over(prompt, source);
             }
         }
+        // A prompt that has taken over the terminal of a scenario's steps was not a TTY at that time.
+        if let Some((_, width @ Some(_))) = terminals.get(prompt.0)
+            && self.head.terminal(prompt).width.is_none()
+        {
+            self.head.resize(prompt, *width);
+        }
     }
 
     fn run_travel_command(&mut self, id: TerminalId, verb: &Verb) -> Result<Text, TravelError> {
