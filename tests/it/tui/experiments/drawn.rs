@@ -47,10 +47,14 @@ fn run(ui: &mut Ui, line: &str) {
     ui.watch(2);
 }
 
+fn workers(ui: &mut Ui) -> Vec<String> {
+    let names = output_of(ui.replay(), "docker node ls -f role=worker --format '{{.Hostname}}'");
+    names.lines().map(str::to_owned).collect()
+}
+
 fn perform(ui: &mut Ui, action: Action, random: &mut ChaCha8Rng) {
-    let workers = output_of(ui.replay(), "docker node ls -f role=worker --format '{{.Hostname}}'");
-    let workers = Vec::from_iter(workers.lines());
-    let worker = workers.choose(random).unwrap();
+    let workers = workers(ui);
+    let worker = workers.choose(random).map_or("m1", String::as_str);
     match action {
         Action::Label => run(ui, &format!("docker node update --label-add disk=ssd {worker}")),
         Action::Scale => run(ui, &format!("docker service scale -d own={}", random.random_range(1..6))),
@@ -125,11 +129,16 @@ fn a_drawn_session_is_repeated_with_the_figures_of_its_rerun() {
             run(&mut ui, "fork");
         }
         run(&mut ui, "docker service create -d --name own --replicas 2 nginx");
-        let mut actions = [Label, Scale, Fault, Join, PastedId, Put, Editor, Interrupt];
+        let mut actions = vec![Label, Scale, PastedId, Put, Editor, Interrupt];
+        // One question has only its manager.
+        let has_workers = !workers(&mut ui).is_empty();
+        if has_workers {
+            actions.extend([Fault, Join]);
+        }
         actions.shuffle(&mut random);
         // A host that has joined again has two nodes, so its name is ambiguous.
         actions.sort_by_key(|action| matches!(action, Join));
-        for action in actions {
+        for &action in &actions {
             perform(&mut ui, action, &mut random);
         }
         let context = format!("session {seed}: {actions:?}");
@@ -138,10 +147,8 @@ fn a_drawn_session_is_repeated_with_the_figures_of_its_rerun() {
         assert!(!warning_kinds(&before).contains(&"failed_input"), "{context}: {}", before["warnings"]);
         assert_same_figures(&shown, &before["results"][0], &context);
         let recording = sandbox.read("lab.rec");
-        assert!(
-            ["interrupt = true", "swarmlab: editor", "SWMTKN"].iter().all(|it| recording.contains(it)),
-            "{context}"
-        );
+        assert!(recording.contains("interrupt = true") && recording.contains("swarmlab: editor"), "{context}");
+        assert_eq!(recording.contains("SWMTKN"), has_workers, "{context}");
 
         run(&mut ui, QUERIES.choose(&mut random).unwrap());
         assert_eq!(report_of(&mut ui, &sandbox, "1..3")["results"], before["results"], "{context}");
