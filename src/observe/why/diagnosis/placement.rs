@@ -248,7 +248,7 @@ fn missing_label(
 fn near_label<'n>(node: &'n Node, label: &str, value: &str) -> Option<(bool, &'n str)> {
     let labels = node.spec.labels.iter().chain(node.description.engine_labels.iter());
     let keys = labels.filter(|(_, own)| own.eq_ignore_ascii_case(value)).map(|(key, _)| key.as_str());
-    keys.map(|key| (key.contains(label) || nearest(label, [key].into_iter()).is_some(), key)).max()
+    keys.map(|key| (key.contains(label) || nearest(label, [key]).is_some(), key)).max()
 }
 
 pub(super) fn is_available(node: &Node) -> bool {
