@@ -129,7 +129,9 @@ impl<'a> Replacement<'a> {
 /// The warnings for a command line.
 pub(super) fn of(cx: &Context<'_>, line: &str) -> Vec<Text> {
     let line = line.replace(['\'', '(', ')'], "");
-    let mut warnings: Vec<Text> = line.split([';', '&']).flat_map(|command| of_command(cx, command)).collect();
+    // A line that restores the quorum may go on to replace tasks.
+    let mut warnings: Vec<Text> =
+        cx.with_known_state(|known| line.split([';', '&']).flat_map(|command| of_command(known, command)).collect());
     warnings.dedup();
     warnings
 }

@@ -19,7 +19,7 @@ use unicode_width::UnicodeWidthStr;
 
 /// The rows in which the answer for one cause should fit: half of a small terminal.
 const MAX_ROWS: usize = 12;
-/// The rows up to which an answer refers to its details.
+/// The rows up to which an answer with a repair refers to its details.
 const USUAL_ROWS: usize = 10;
 /// Maximum number of other causes that are listed.
 const MAX_OTHERS: usize = 8;
@@ -149,6 +149,9 @@ fn with_finding(
         finding.lead = None;
     }
     has_more |= finding.alternative.take_if(|alternative| only_looks(cx, alternative)).is_some();
+    // Without a repair, the details are the user's next step.
+    let is_query = cx.lab.zip(finding.command.as_ref()).is_some_and(|(lab, command)| lab.is_query(command));
+    let most = if is_query && finding.wait().is_none() { MAX_ROWS } else { USUAL_ROWS };
     let mut out = verdicts.clone();
     out.append(three_parts(cx, finding.clone()));
     if finding.alternative.take().is_some() && rows(&out) + later_rows > MAX_ROWS {
@@ -159,7 +162,7 @@ fn with_finding(
     if is_harmless {
         out = prefixed(&assessment.opening(Some(entry)), out);
     }
-    if has_more && !entry.subject.is_empty() && rows(&out) + later_rows < USUAL_ROWS {
+    if has_more && !entry.subject.is_empty() && rows(&out) + later_rows < most {
         out.note(t!(answer_details, command = format!("why {}", quote(&entry.subject))));
     }
     out
