@@ -159,6 +159,8 @@ pub(crate) struct Rules {
     pub slow_disks_stay_full: bool,
     /// A service whose release has failed keeps that state when it is scaled.
     pub scaling_keeps_failed_release: bool,
+    /// A `load` in the foreground sends no more requests after Ctrl-C.
+    pub interrupts_stop_loads: bool,
 }
 
 impl Default for Rules {
@@ -242,6 +244,7 @@ impl Rules {
         root_dates_are_checked: true,
         slow_disks_stay_full: true,
         scaling_keeps_failed_release: true,
+        interrupts_stop_loads: true,
     };
 
     const MODEL_1_11: Self = Self::CURRENT.before_model_1_12();
@@ -350,6 +353,7 @@ impl Rules {
             root_dates_are_checked: false,
             slow_disks_stay_full: false,
             scaling_keeps_failed_release: false,
+            interrupts_stop_loads: false,
             ..self
         }
     }

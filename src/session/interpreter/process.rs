@@ -228,6 +228,11 @@ impl Session {
 
     pub(super) fn kill_process(&mut self, id: TerminalId, status: i32) {
         self.note_awaited(id);
+        if let Some(Process::Load { load, .. }) = self.terminals[id.0].process
+            && self.world.env.rules.interrupts_stop_loads
+        {
+            self.world.stop_load(load);
+        }
         match self.terminals[id.0].process.take() {
             Some(
                 Process::Sleep { client }
