@@ -85,7 +85,7 @@ impl Experiment {
 
     /// Says what each seed runs.
     pub(crate) fn description(&self) -> Text {
-        let end = self.duration();
+        let end = Duration::from_millis(self.duration().as_millis());
         match &self.scenario {
             Some((plan, _)) if self.is_unchanged() => t!(seeds_runs_scenario, scenario = plan.name),
             Some((plan, run)) if run.is_forked => {

@@ -77,7 +77,10 @@ impl<'a> Repetition<'a> {
                 continue;
             }
             let due = input.at + self.shift;
-            if !self.run_until(due, limit, None, observer)? {
+            // On the screen, a side without settings is the session itself, in which this input preceded the instant's events.
+            let is_original = self.has_own_seed && !self.session.pinned.has_scheduling();
+            let precedes_events = is_original && input.follows_at_once;
+            if !precedes_events && !self.run_until(due, limit, None, observer)? {
                 return Ok(false);
             }
             if !self.has_own_seed && !self.run_until(due + GRACE, limit, Some(input), observer)? {

@@ -62,6 +62,8 @@ fn sets_scheduling(command: &CompletedCommand) -> bool {
 pub(super) struct UserInput {
     pub(super) at: Time,
     pub(super) input: Input,
+    /// Whether no event came between the previous input and this one, as when the clock is paused.
+    pub(super) follows_at_once: bool,
     /// For a line that did not have to wait, its terminal before it was typed.
     pub(super) prompt: Option<Box<Terminal>>,
     pub(super) pasted: Pasted,
@@ -99,6 +101,14 @@ struct Observer {
     /// The latest line of each terminal, until the terminal is idle.
     running: BTreeMap<TerminalId, usize>,
     seen_commands: usize,
+    previous_step: Step,
+}
+
+/// One step of a replay.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Step {
+    Input,
+    Event,
 }
 
 impl Observer {
@@ -113,6 +123,8 @@ impl Observer {
         let mut own = UserInput {
             at,
             input: input.clone(),
+            follows_at_once: self.previous_step == Step::Input
+                && session.inputs.last().is_some_and(|last| last.at.at == at),
             prompt: None,
             pasted: Pasted::find(input, &session.world),
             line: None,
@@ -196,15 +208,24 @@ impl UserInputs {
             scheduling_commands: 0,
             has_foreign_steps: false,
         };
-        let mut observer = Observer { found, first: scenario_inputs, running: BTreeMap::new(), seen_commands: 0 };
+        let mut observer = Observer {
+            found,
+            first: scenario_inputs,
+            running: BTreeMap::new(),
+            seen_commands: 0,
+            previous_step: Step::Event,
+        };
         loop {
+            let mut step = Step::Event;
             if let Some(entry) = script.due(&mut session) {
+                step = Step::Input;
                 session.discard_output();
                 observer.before_input(entry.at.at, &entry.input, &session);
             }
             if script.step(&mut session) != Ok(true) {
                 break;
             }
+            observer.previous_step = step;
             observer.after_step(&session);
         }
         for command in session.running_commands() {

@@ -11,7 +11,8 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 use swarmlab::engine::Duration;
 use swarmlab::net::HostId;
-use swarmlab::session::Session;
+use swarmlab::observe::{View, WorldView};
+use swarmlab::session::{Session, TerminalId};
 
 const PACKING: &str = "--policy swarm --policy binpack";
 const CREATE: &str = "docker service create -d --name web --replicas 4 --reserve-cpu 0.5 nginx";
@@ -349,4 +350,43 @@ fn the_table_of_groups_keeps_its_rows_in_80_columns() {
     for row in [r"GROUP +BEFORE +ADDED", r"\(none\) +0 +1", "a +0 +1", "b +0 +1"] {
         assert!(compiled(&format!("│ +{row}")).is_match(&screen), "{row}\n{screen}");
     }
+}
+
+/// A session with a web service, and its terminal.
+fn serving_session() -> (Session, TerminalId) {
+    let mut lab = swarmlab::Lab::with_seed(1, 1, 1);
+    lab.run("docker service create -q --name web -p 80:80 --constraint node.role==worker nginx").unwrap();
+    let mut session = lab.session().clone();
+    let terminal = session.open(HostId(0), None);
+    (session, terminal)
+}
+
+fn failed_requests_of_own_seed(mut session: Session, name: &str) -> Value {
+    session.run(session.world().now() + Duration::from_secs(20), |_| true);
+    let sandbox = Sandbox::empty(name);
+    sandbox.write("lab.rec", &session.recording().to_text());
+    let report = report(&sandbox, "lab.rec --policy scenario --policy binpack --seeds 1..1");
+    values(&report, "failed_requests")[0][0].clone()
+}
+
+#[test]
+fn an_interrupted_load_sends_no_more_requests() {
+    let (mut session, terminal) = serving_session();
+    session.type_lines(terminal, "load http://m1/ rate=2/s for=10m").unwrap();
+    session.run(session.world().now() + Duration::from_millis(1_200), |_| true);
+    session.interrupt(terminal);
+    session.type_lines(terminal, "kill w1").unwrap();
+    assert_eq!(failed_requests_of_own_seed(session, "experiment-interrupted"), 0.0);
+}
+
+#[test]
+fn lines_that_were_typed_at_one_instant_keep_their_place_among_its_events() {
+    let (mut session, terminal) = serving_session();
+    for line in ["load http://w1/ rate=1/s for=3s &", "kill w1"] {
+        session.type_lines(terminal, line).unwrap();
+    }
+    let mut watched = session.clone();
+    watched.run(session.world().now() + Duration::from_secs(20), |_| true);
+    let failed = WorldView(watched.world()).requests(None).unwrap().failed;
+    assert_eq!(failed_requests_of_own_seed(session, "experiment-instant"), failed as f64);
 }

@@ -159,6 +159,8 @@ impl SeedsDialog {
         let width = text_width(area);
         let lines = self.lines(cx, canvas.theme, width);
         let title = cx.labels.render(&t!(seeds_title, count = SEEDS.count()));
+        // The status row stays visible, because it confirms a save.
+        let area = Rect { height: area.height.saturating_sub(1), ..area };
         let inside = centred_pane(canvas, area, &title, width + 2, lines.len() + 2);
         let height = usize::from(inside.height.saturating_sub(1));
         let hidden = lines.len().saturating_sub(height);

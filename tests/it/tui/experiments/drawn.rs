@@ -59,6 +59,8 @@ fn perform(ui: &mut Ui, action: Action, random: &mut ChaCha8Rng) {
         Action::Label => run(ui, &format!("docker node update --label-add disk=ssd {worker}")),
         Action::Scale => run(ui, &format!("docker service scale -d own={}", random.random_range(1..6))),
         Action::Fault => {
+            // Under another seed or policy, the scenario may have killed this worker.
+            run(ui, "heal all");
             run(ui, &format!("kill {worker}"));
             run(ui, "heal all");
         }
