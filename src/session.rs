@@ -78,6 +78,7 @@ pub use prompt::{Prompt, greeting, localized_greeting};
 pub use read_only::{is_immediate, is_known_line, is_read_only_line};
 pub(crate) use read_only::{is_read_only_program, lets_time_pass};
 pub(crate) use reboot::REBOOT_OUTAGE;
+pub(crate) use recording::LabRecording;
 #[cfg(feature = "native")]
 pub(crate) use recording::experiment::MAX_EMBEDDED_BYTES;
 pub(crate) use recording::experiment::{ExperimentSetup, ScenarioRun, ScenarioSource, Sides};
@@ -258,12 +259,11 @@ impl Session {
 
     /// Returns a recording that reproduces this session: its initial configuration, its inputs and its current moment.
     pub fn recording(&self) -> Recording {
-        let setup = self.experiment_setup.to_marks(self.moment(), self.position());
         Recording {
             model: MODEL.into(),
             start: self.start.clone(),
             inputs: self.imports.redact(&self.inputs),
-            marks: Arc::new(self.marks.iter().cloned().chain(setup).collect()),
+            marks: self.marks.clone(),
             end: self.moment(),
             fingerprint: Some(self.world.env.kernel.fingerprint()),
         }

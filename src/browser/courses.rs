@@ -7,7 +7,7 @@ use crate::i18n::Locale;
 use crate::lesson::grade::Score;
 use crate::lesson::incident::{self, Catalogue};
 use crate::lesson::{Claim, Entry, FileErrors, Lesson, Points, Sources, TranslatedCourse, Words};
-use crate::session::Recording;
+use crate::session::LabRecording;
 use std::cell::OnceCell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -109,7 +109,7 @@ impl Courses {
 
     /// What `swarmlab grade` gives a recording with these courses. `None` if it cannot be graded.
     pub fn grade(&self, text: &str) -> Option<Score> {
-        let recording = Recording::parse(text).ok()?;
+        let recording = LabRecording::parse(text).ok()?;
         if incident::Request::of(&recording).is_some() {
             let course = self.custom.as_ref().unwrap_or(&self.built_in);
             return Score::of_recording(&course.outline, &course.sources, text);

@@ -9,7 +9,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{Claim, LessonPresenter};
 use crate::scenario::{Override, Plan};
-use crate::session::{Recording, Timeline};
+use crate::session::{LabRecording, Timeline};
 use crate::store::{Entry, Group};
 use crate::tui::{Lab, questions};
 use std::path::Path;
@@ -65,7 +65,7 @@ fn play_in(args: &PlayArgs, locale: Locale) -> u8 {
         errln!("swarmlab: {}", t!(play_is_attempt, file = shell_word(&path.to_string_lossy()), command).render(locale));
         return 2;
     }
-    let opened = timeline.recording();
+    let opened = timeline.lab_recording();
     let Ok(notes) =
         project::resume(&mut timeline, path, &args.share, args.replace_share).map_err(|problem| errln!("{problem}"))
     else {
@@ -157,7 +157,7 @@ pub struct Loaded {
     pub timeline: Timeline,
     pub commentary: Commentary,
     /// As it was read. That of the timeline differs if another model has made it.
-    recording: Recording,
+    recording: LabRecording,
 }
 
 /// Loads a scenario or recording, with its lesson if it has one. On failure, prints an error and returns `None`.
@@ -184,7 +184,7 @@ pub fn open(path: &Path, seed: Option<u64>, overrides: &[Override], locale: Loca
     if let Some((timeline, presenter)) = learn::recorded(&recording, locale) {
         return Some(Loaded { timeline, commentary: Commentary::Lesson(presenter.into()), recording });
     }
-    match Timeline::replay(&recording) {
+    match recording.timeline() {
         Ok((mut timeline, warning)) => {
             if let Some(warning) = warning {
                 errln!("swarmlab: {warning}");

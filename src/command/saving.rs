@@ -10,7 +10,7 @@ use crate::lesson::progress::Progress;
 use crate::scenario::sweep::digest;
 use crate::scenario::write;
 use crate::session::path::{create_lessons_folder, is_stream};
-use crate::session::{Recording, Session, VAGRANT_FOLDER};
+use crate::session::{LabRecording, Session, VAGRANT_FOLDER};
 use crate::store::{Autosave, Backend, DataFolder, Files, Listing, RealDisk, Store};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -100,7 +100,7 @@ pub struct Saver {
     /// The failure of the last update.
     failure: Option<Text>,
     /// The file that `play` has opened, and its state then.
-    origin: Option<(PathBuf, Recording)>,
+    origin: Option<(PathBuf, LabRecording)>,
     /// The `--share` options that a command needs to continue the lab, each after a space.
     shares: String,
 }
@@ -142,7 +142,7 @@ impl Saver {
     }
 
     /// Notes the file that the lab was opened from, so that the user learns of changes that do not reach it.
-    pub fn set_origin(&mut self, path: &Path, opened: Recording) {
+    pub fn set_origin(&mut self, path: &Path, opened: LabRecording) {
         self.origin = Some((path.to_owned(), opened));
     }
 
@@ -173,13 +173,13 @@ impl Saver {
             && let Some(best) = self.autosave.hand_in(session, presenter)
         {
             output::check_lab_file(path)?;
-            let recording = Recording::parse(&best.text).unwrap_or_else(|_| session.recording());
+            let recording = LabRecording::parse(&best.text).unwrap_or_else(|_| session.lab_recording());
             let saved = files(self.autosave.details.course.as_deref()).save(path, &recording, &best.text);
             let backup = saved.map_err(|problem| problem.render(presenter.locale()))?;
             let warning = recording.warning(&name);
             return Ok(Written { backup, result: Some(best.saved_as(&name)), warning, notices: Vec::new() });
         }
-        let recording = session.recording();
+        let recording = session.lab_recording();
         let backup = output::save(path, &recording)?;
         let notices = if output::is_toml(path) { write::seed_notices(&recording) } else { Vec::new() };
         Ok(Written { backup, result: None, warning: recording.warning(&name), notices })

@@ -5,6 +5,7 @@
 
 pub(crate) mod experiment;
 mod file;
+mod lab;
 
 use super::TerminalId;
 use crate::engine::{Fingerprint, Time};
@@ -13,6 +14,7 @@ use crate::swarm::world::WorldConfig;
 use std::sync::Arc;
 
 pub use file::{HEAD as RECORDING_HEAD, MAX_BYTES as MAX_RECORDING_BYTES, RecordingError};
+pub(crate) use lab::LabRecording;
 
 /// The version of the simulation model, independent of the crate's. Raise it whenever the same inputs produce different
 /// events: recordings of this version must replay exactly. See docs/compatibility.md.
@@ -112,15 +114,15 @@ pub struct Recording {
 impl Recording {
     /// Serialises the recording.
     pub fn to_text(&self) -> String {
-        file::write(self)
+        file::write(self, &experiment::ExperimentSetup::default())
     }
 
-    /// Parses a recording.
+    /// Parses a recording. The scenario and the sides of a comparison, which a lab may have saved with it, are dropped.
     ///
     /// # Errors
     ///
     /// The text is not a recording, or cannot be replayed. The error says what was expected.
     pub fn parse(text: &str) -> Result<Self, RecordingError> {
-        file::read(text)
+        Ok(file::read(text)?.run)
     }
 }

@@ -137,8 +137,7 @@ impl Session {
         // Most model changes do not affect a given recording, so event numbers are tried before times.
         let converted = Self::replay_exactly(recording, Observed::Steps, &mut Self::discard_output)
             .or_else(|_| pacer::replay(recording))?;
-        let mut session = Self::replay_exactly(&converted.recording(), observed, &mut each)?;
-        session.experiment_setup = recording.experiment_setup().into();
+        let session = Self::replay_exactly(&converted.recording(), observed, &mut each)?;
         let warning = crate::i18n::t!(replay_other_model, recorded = recording.model, current = MODEL);
         Ok(Replayed { session, warning: Some(warning.to_string()) })
     }
@@ -166,8 +165,7 @@ impl Session {
         }
         script.advance_to_end(&mut session)?;
         session.discard_output();
-        session.marks = Arc::new(recording.marks.iter().filter(|mark| !mark.is_experiment_setup()).cloned().collect());
-        session.experiment_setup = recording.experiment_setup().into();
+        session.marks = recording.marks.clone();
         match (recording.fingerprint, session.fingerprint()) {
             (Some(recorded), actual) if recorded != actual => {
                 Err(ReplayError::End(format!("the replay has fingerprint {actual}, but the file says {recorded}")))

@@ -19,7 +19,10 @@ pub use journal::JournalItem;
 use super::read_only::may_run_in_past;
 use super::replay::{Observed, Script};
 use super::shell::{LabCommand, ShellError, Verb, lab_command, parse_script};
-use super::{Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Sides, Stop, Terminal, TerminalId};
+use super::{
+    ExperimentSetup, Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Sides, Stop, Terminal,
+    TerminalId,
+};
 use crate::engine::{Checkpoints, Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
@@ -291,6 +294,10 @@ impl Timeline {
     /// The sides of the comparison of policies, which all branches share.
     pub(crate) fn sides(&self) -> &Sides {
         &self.head.experiment_setup().sides
+    }
+
+    pub(super) fn set_experiment_setup(&mut self, setup: Arc<ExperimentSetup>) {
+        self.head.set_experiment_setup(setup);
     }
 
     pub(crate) fn set_sides(&mut self, sides: Sides) {

@@ -3,7 +3,7 @@
 use crate::engine::Time;
 use crate::engine::limits::MAX_GRADED_EVENTS;
 use crate::lesson::Claim;
-use crate::session::{Directive, Entry, Handover, Input, Marker, Moment, Recording, is_read_only_line};
+use crate::session::{Directive, Entry, Handover, Input, LabRecording, Marker, Moment, Recording, is_read_only_line};
 use std::sync::Arc;
 
 /// Maximum length of a command in a list of labs, in characters.
@@ -13,7 +13,7 @@ const COMMAND_CHARS: usize = 60;
 ///
 /// Time counts too, because a step may be completed by waiting. The width of a window does not, and neither does a final
 /// `exit`, which a resumed lesson drops. An attempt that has grown too long has lost its grade.
-pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
+pub(super) fn continues(new: &LabRecording, old: &LabRecording) -> bool {
     if has_too_many_events(new) && !has_too_many_events(old) && Claim::of(old).is_some() {
         return false;
     }
@@ -23,13 +23,13 @@ pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
     let mut new_inputs = without_resizes(new);
     old_inputs.into_iter().all(|entry| new_inputs.next().is_some_and(|new| new.covers(entry)))
         && new_inputs.next().map_or(new.end, |next| next.at).at >= old_end.at
-        && new.sides().covers(&old.sides())
+        && new.sides().covers(old.sides())
         && (Arc::ptr_eq(&new.start, &old.start) || setup(new) == setup(old))
 }
 
 /// Whether `new` has changed something since `old`, or has taken a change back. Queries do not count.
-pub(super) fn has_changes_beyond(new: &Recording, old: &Recording) -> bool {
-    if !old.sides().covers(&new.sides()) {
+pub(super) fn has_changes_beyond(new: &LabRecording, old: &LabRecording) -> bool {
+    if !old.sides().covers(new.sides()) {
         return true;
     }
     let common = new.inputs.iter().zip(old.inputs.iter()).take_while(|(new, old)| new.covers(old)).count();

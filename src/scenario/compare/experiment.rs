@@ -53,7 +53,7 @@ impl Experiment {
             start: recording.start.clone(),
             scenario,
             user,
-            digest: digest_of(&recording),
+            digest: digest_of(&recording, session.experiment_setup().scenario.as_ref()),
         })
     }
 
@@ -214,8 +214,8 @@ impl Experiment {
 }
 
 /// Covers what decides the runs. The sides do not, because `--policy` replaces them.
-fn digest_of(recording: &Recording) -> String {
-    let scenario = recording.experiment_setup().scenario.map(|run| (run.inputs, run.end));
+fn digest_of(recording: &Recording, scenario: Option<&ScenarioRun>) -> String {
+    let scenario = scenario.map(|run| (run.inputs, run.end));
     let inputs = Recording { marks: Arc::default(), ..recording.clone() }.to_text();
     digest(&[&inputs, &format!("{scenario:?}")])
 }

@@ -1,25 +1,16 @@
 //! What a lab keeps so that it can be repeated with other seeds: its scenario, and the two sides of its comparison.
-//!
-//! The released [`Recording`] has no field for these, so each travels as a [`Mark`] whose name is a prefix and JSON. A
-//! session holds them apart from its marks. They are placed at the end of the recording, so an earlier release keeps them
-//! when it continues the lab, and drops them when it forks.
 
-use super::{Entry, Input, Mark, Moment, Recording};
+use super::{Entry, Input};
 use crate::engine::{Duration, Time};
 use crate::session::Session;
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-
-/// The `mark` command takes one word, so it cannot write these.
-const SCENARIO_PREFIX: &str = "swarmlab scenario ";
-const SIDES_PREFIX: &str = "swarmlab sides ";
 
 /// The CSV files that a recording embeds, in total. More could make it too large to open.
 pub(crate) const MAX_EMBEDDED_BYTES: usize = 8 << 20;
 
 /// The text from which a scenario was read. The files of `[files]` are among the inputs of its run.
-#[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct ScenarioSource {
     /// The file's name without its folder, or the name of a built-in scenario.
     pub(crate) name: String,
@@ -46,14 +37,6 @@ pub(crate) struct ScenarioRun {
     pub(crate) end: Time,
     /// Whether a fork or an undo has moved `end` before the scenario's own.
     pub(crate) is_forked: bool,
-}
-
-#[derive(Serialize, Deserialize)]
-struct StoredRun<Source> {
-    inputs: usize,
-    end_nanos: i64,
-    forked: bool,
-    source: Source,
 }
 
 impl ScenarioRun {
@@ -85,7 +68,7 @@ impl ScenarioRun {
 }
 
 /// The scheduling commands of the sides A and B.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Sides {
     /// An empty line stands for the session as it was typed. If both are empty, there is no comparison.
     pub(crate) lines: [String; 2],
@@ -123,78 +106,13 @@ pub(crate) struct ExperimentSetup {
     pub(crate) sides: Sides,
 }
 
-impl Mark {
-    /// Whether it holds a part of an [`ExperimentSetup`], and names no moment.
-    pub(crate) fn is_experiment_setup(&self) -> bool {
-        self.name.starts_with(SCENARIO_PREFIX) || self.name.starts_with(SIDES_PREFIX)
-    }
-}
-
-impl ExperimentSetup {
-    /// The marks of a recording that ends at `at` and `position`.
-    pub(in crate::session) fn to_marks(&self, at: Moment, position: u64) -> Vec<Mark> {
-        let mut names = Vec::new();
-        if let Some(run) = self.scenario.as_ref().filter(|run| run.source.fits_in_recording()) {
-            let stored = StoredRun {
-                inputs: run.inputs,
-                end_nanos: run.end.nanos(),
-                forked: run.is_forked,
-                source: &*run.source,
-            };
-            names.push(format!("{SCENARIO_PREFIX}{}", to_json(&stored)));
-        }
-        if self.sides != Sides::default() {
-            names.push(format!("{SIDES_PREFIX}{}", to_json(&self.sides)));
-        }
-        names.into_iter().map(|name| Mark { name, at, position }).collect()
-    }
-
-    /// Fails with a description of the damage.
-    pub(super) fn read(recording: &Recording) -> Result<Self, String> {
-        let sides = stored(recording, SIDES_PREFIX).map_err(|error| format!("the sides are invalid: {error}"))?;
-        let run = stored(recording, SCENARIO_PREFIX).map_err(|error| format!("the scenario is invalid: {error}"))?;
-        let mut setup = Self { scenario: None, sides: sides.unwrap_or_default() };
-        if let Some(StoredRun::<ScenarioSource> { inputs, end_nanos, forked, source }) = run {
-            if inputs > recording.inputs.len() || !(0..=recording.end.at.nanos()).contains(&end_nanos) {
-                return Err("the scenario's run is longer than the recording".into());
-            }
-            let end = Time::from_nanos(end_nanos);
-            setup.scenario = Some(ScenarioRun { source: source.into(), inputs, end, is_forked: forked });
-        }
-        Ok(setup)
-    }
-}
-
-fn to_json(value: &impl Serialize) -> String {
-    serde_json::to_string(value).expect("strings and numbers are always JSON")
-}
-
-fn stored<'a, T: Deserialize<'a>>(recording: &'a Recording, prefix: &str) -> serde_json::Result<Option<T>> {
-    let json = recording.marks.iter().find_map(|mark| mark.name.strip_prefix(prefix));
-    json.map(serde_json::from_str).transpose()
-}
-
-impl Recording {
-    /// The setup is empty in a recording of an earlier release. [`Self::parse`] has refused a damaged one.
-    pub(crate) fn experiment_setup(&self) -> ExperimentSetup {
-        ExperimentSetup::read(self).unwrap_or_default()
-    }
-
-    /// The sides alone, without the cost of reading the scenario.
-    pub(crate) fn sides(&self) -> Sides {
-        stored(self, SIDES_PREFIX).ok().flatten().unwrap_or_default()
-    }
-
-    /// The names of the CSV files that are embedded with the scenario.
-    pub(crate) fn embedded_traces(&self) -> Vec<String> {
-        let run = self.experiment_setup().scenario;
-        run.map(|run| run.source.traces.keys().cloned().collect()).unwrap_or_default()
-    }
-}
-
 impl Session {
     pub(crate) fn experiment_setup(&self) -> &ExperimentSetup {
         &self.experiment_setup
+    }
+
+    pub(in crate::session) fn set_experiment_setup(&mut self, setup: Arc<ExperimentSetup>) {
+        self.experiment_setup = setup;
     }
 
     /// Notes that everything so far is a run of this scenario.

@@ -1,21 +1,24 @@
 //! The TOML file format of recordings. Formats 1 and 2 differ only in the keys of `[[image]]`. Format 3 adds
 //! [packed folders](crate::session::folder::pack) with withheld files. Format 4 adds removed files, and two comments
-//! that earlier releases would skip: a [`Handover`] and [`Marker::SettingsRequired`].
+//! that earlier releases would skip: a [`Handover`] and [`Marker::SettingsRequired`]. Format 5 adds the tables
+//! `[scenario]` and `[sides]`.
 //!
 //! Default values are omitted, so a small lab takes a few kilobytes. Times and durations use Go's duration syntax. File
 //! contents are stored as text, or as hexadecimal if they are not UTF-8.
 
+mod experiment;
 mod image;
 mod shape;
 
 use super::experiment::ExperimentSetup;
-use super::{Entry, Input, Mark, Moment, Recording};
+use super::{Entry, Input, LabRecording, Mark, Moment, Recording};
 use crate::engine::{Duration, Seed, Time, limits};
 use crate::net::HostId;
 use crate::session::folder::pack::{has_removals, unpack};
 use crate::session::{Handover, Marker, TerminalId};
 use crate::swarm::world::{HostSpec, WorldConfig};
 use base64::prelude::{BASE64_STANDARD, Engine};
+use experiment::{FileScenario, FileSides};
 use shape::{FileContent, FileInput, FileMark, FileRecording, Hosts};
 use std::sync::Arc;
 
@@ -23,7 +26,9 @@ use std::sync::Arc;
 pub const MAX_BYTES: usize = 64 << 20;
 
 /// The latest format version. All earlier ones can be read.
-const FORMAT: i64 = 4;
+const FORMAT: i64 = 5;
+const EXPERIMENT_FORMAT: i64 = 5;
+const CONTINUED_FORMAT: i64 = 4;
 const WITHHOLDING_FORMAT: i64 = 3;
 /// The version of a recording without withheld files, which earlier releases can open.
 const PLAIN_FORMAT: i64 = 2;
@@ -61,16 +66,24 @@ fn invalid(location: impl Into<String>, problem: impl Into<String>) -> Recording
 fn format_for(entry: &Entry) -> i64 {
     if let Input::Typed { terminal, text } = &entry.input {
         let inherits_shell = Handover::parse(text).is_some_and(|Handover(source)| source != *terminal);
-        return if inherits_shell || Marker::SettingsRequired.is_in(text) { FORMAT } else { PLAIN_FORMAT };
+        return if inherits_shell || Marker::SettingsRequired.is_in(text) { CONTINUED_FORMAT } else { PLAIN_FORMAT };
     }
     match entry.withholding_folder() {
-        Some(packed) if has_removals(packed) => FORMAT,
+        Some(packed) if has_removals(packed) => CONTINUED_FORMAT,
         Some(_) => WITHHOLDING_FORMAT,
         None => PLAIN_FORMAT,
     }
 }
 
-pub(super) fn write(recording: &Recording) -> String {
+/// The earliest format that holds everything.
+fn format_of(recording: &Recording, setup: &ExperimentSetup) -> i64 {
+    if *setup != ExperimentSetup::default() {
+        return EXPERIMENT_FORMAT;
+    }
+    recording.inputs.iter().map(format_for).max().unwrap_or(PLAIN_FORMAT)
+}
+
+pub(super) fn write(recording: &Recording, setup: &ExperimentSetup) -> String {
     let config = &recording.start;
     let name = |host: HostId| config.hosts.get(host.index()).map_or_else(String::new, |host| host.name.clone());
     let hidden = recording.hidden_inputs();
@@ -99,7 +112,7 @@ pub(super) fn write(recording: &Recording) -> String {
     };
     let Seed(seed) = config.seed;
     let file = FileRecording {
-        format: recording.inputs.iter().map(format_for).max().unwrap_or(PLAIN_FORMAT),
+        format: format_of(recording, setup),
         model: recording.model.clone(),
         seed: seed.into(),
         fingerprint: recording.fingerprint.map(|fingerprint| fingerprint.to_string()),
@@ -109,6 +122,8 @@ pub(super) fn write(recording: &Recording) -> String {
         daemon: (&config.settings).into(),
         host: if Hosts::of(config).is_some() { Vec::new() } else { config.hosts.iter().map(Into::into).collect() },
         image: config.catalogue.entries().map(|(name, _)| image::FileImage::of(name, &config.catalogue)).collect(),
+        scenario: setup.scenario.as_ref().map(FileScenario::of),
+        sides: FileSides::of(&setup.sides),
         mark: recording
             .marks
             .iter()
@@ -125,7 +140,7 @@ pub(super) fn write(recording: &Recording) -> String {
     format!("{HEAD}. It rebuilds every event of a session.\n{text}")
 }
 
-pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
+pub(super) fn read(text: &str) -> Result<LabRecording, RecordingError> {
     if text.len() > MAX_BYTES {
         return Err(RecordingError::TooLarge(text.len()));
     }
@@ -155,9 +170,10 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     let fingerprint = file.fingerprint.map(|text| text.parse()).transpose();
     let fingerprint = fingerprint.map_err(|error| invalid("fingerprint", format!("{error}")))?;
     let (start, inputs, marks) = (Arc::new(start), Arc::new(inputs), Arc::new(marks));
-    let recording = Recording { model: file.model, start, inputs, marks, end, fingerprint };
-    ExperimentSetup::read(&recording).map_err(|problem| invalid("mark", problem))?;
-    Ok(recording)
+    let run = Recording { model: file.model, start, inputs, marks, end, fingerprint };
+    let scenario = file.scenario.map(|scenario| scenario.read(&run)).transpose()?;
+    let sides = file.sides.map(FileSides::read).unwrap_or_default();
+    Ok(LabRecording { run, setup: Arc::new(ExperimentSetup { scenario, sides }) })
 }
 
 /// Parser state for checking that inputs are in order and refer to open terminals.

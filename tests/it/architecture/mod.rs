@@ -135,6 +135,20 @@ fn every_file_has_a_module_comment() {
     assert_no_violations("every file begins with a `//!` comment", violations);
 }
 
+/// These calls would drop the scenario and the sides that a `LabRecording` holds beside its `Recording`.
+#[test]
+fn the_front_ends_open_and_save_whole_labs() {
+    let calls = crate::support::compiled(r"\b(Recording::parse|(Timeline|Session)::replay)\(|\.recording\(\)\.to_text");
+    let mut violations = Vec::new();
+    for source in sources().iter().filter(|source| !source.is_test()) {
+        if ["browser", "command", "store", "tui"].contains(&source.module()) {
+            let lines = source.code().filter(|(_, line)| calls.is_match(line));
+            violations.extend(lines.map(|(number, _)| format!("src/{}:{number}", source.path)));
+        }
+    }
+    assert_no_violations("use the methods of `LabRecording`", violations);
+}
+
 #[test]
 fn source_files_stay_within_the_line_limit() {
     let mut violations: Vec<String> = Vec::new();

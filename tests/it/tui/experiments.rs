@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use swarmlab::engine::Duration;
 use swarmlab::net::HostId;
 use swarmlab::observe::{View, WorldView};
-use swarmlab::session::{Session, TerminalId};
+use swarmlab::session::{Recording, Session, TerminalId};
 
 const PACKING: &str = "--policy swarm --policy binpack";
 const CREATE: &str = "docker service create -d --name web --replicas 4 --reserve-cpu 0.5 nginx";
@@ -107,7 +107,7 @@ fn an_unused_label_leaves_each_seed_its_own_workload_and_faults() {
         assert_eq!(values(&session, metric), values(&scenario, metric), "{metric}");
     }
     let screen = run_seeds(&sandbox, "one-draw.rec", "policy binpack");
-    assert!(screen.contains("workload-packing anew"), "{screen}");
+    assert!(screen.contains("workload-packing from the start"), "{screen}");
     assert!(!compiled("Failed requests .*→.*lower").is_match(&screen), "{screen}");
 }
 
@@ -300,7 +300,7 @@ fn a_recording_holds_the_traces_and_files_of_its_scenario() {
         assert_eq!(elsewhere.run(&format!("{compare} {flag}"), "").status, Some(2), "{flag}");
     }
     // A recording that lacks a trace does not get it from a file of that name.
-    sandbox.edit("own.rec", r#""traces":{"jobs.csv""#, r#""traces":{"other.csv""#);
+    sandbox.edit("own.rec", "\"jobs.csv\" = ", "\"other.csv\" = ");
     let result = sandbox.run(&compare, "");
     assert!(result.status == Some(2) && result.stderr.contains("not in the recording"), "{}", result.stderr);
 }
@@ -324,7 +324,7 @@ fn saving_another_comparison_keeps_a_copy_of_ones_own_score() {
     let sandbox = Sandbox::empty("experiment-overwritten");
     let mut ui = Ui::open(json!({ "scenario": { "name": "spread-or-pack" } }), "en", (120, 40));
     ui.input(json!({ "compare": [1, "policy own = -node.tasks"] }));
-    sandbox.write("kept.rec", &ui.recording().to_text());
+    sandbox.write("kept.rec", &ui.saved_text());
     let result = sandbox.run("play --plain spread-or-pack", "save kept.rec");
     assert!(result.stderr.contains("previous content"), "{}", result.stderr);
 }
@@ -340,6 +340,61 @@ fn a_saved_scenario_says_what_it_has_frozen() {
     sandbox.ok("run join.toml", "");
     let plain = sandbox.run("play --plain spread-or-pack", "save plain.toml").stderr;
     assert!(!plain.contains("seed"), "{plain}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_scenario_and_the_sides_are_no_marks_and_survive_opening_and_saving() {
+    let sandbox = Sandbox::empty("experiment-format");
+    sandbox.ok("play --plain spread-or-pack", "seek now\nmark mine\nsave first.rec");
+    let text = sandbox.read("first.rec");
+    let marks = Recording::parse(&text).unwrap().marks;
+    assert_eq!(Vec::from_iter(marks.iter().map(|mark| mark.name.as_str())), ["mine"]);
+    let first: toml::Table = text.parse().unwrap();
+    assert_eq!(first["format"].as_integer(), Some(5));
+
+    sandbox.ok("play --plain first.rec --record second.rec", "wait 1s\nsave third.rec");
+    let on_page = open_file(&sandbox, "first.rec").saved_text();
+    for later in [sandbox.read("second.rec"), sandbox.read("third.rec"), on_page] {
+        let later: toml::Table = later.parse().unwrap();
+        assert_eq!((&later["scenario"], &later["sides"]), (&first["scenario"], &first["sides"]));
+    }
+
+    for (key, value) in [("inputs", toml::Value::from(1_000_000)), ("end", "100h".into()), ("end", "soon".into())] {
+        let mut damaged = first.clone();
+        damaged["scenario"][key] = value;
+        sandbox.write("damaged.rec", &damaged.to_string());
+        let result = sandbox.run("play --plain damaged.rec", "");
+        assert!(result.status == Some(2) && result.stderr.contains("scenario"), "{}", result.stderr);
+    }
+    // Earlier releases can open a lab that has neither.
+    sandbox.ok("shell", "save plain.rec");
+    assert_eq!(sandbox.read("plain.rec").parse::<toml::Table>().unwrap()["format"].as_integer(), Some(2));
+}
+
+#[test]
+fn the_page_stores_a_lab_whose_only_change_is_a_score_of_ones_own() {
+    let mut ui = Ui::open(json!("sandbox"), "en", (120, 40));
+    let reply = ui.input(json!({ "compare": [1, "policy own = -node.tasks"] }));
+    assert!(reply["saved"]["writes"].to_string().contains("policy own = -node.tasks"), "{}", reply["saved"]);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_file_of_an_experiment_lacks_the_private_files_that_it_has_not_read() {
+    let sandbox = cases("experiment-private");
+    std::fs::create_dir(sandbox.0.join("project")).unwrap();
+    sandbox.write("project/stack.yml", &sandbox.read("stack.yml"));
+    sandbox.write("project/.gitignore", ".env.*\n");
+    sandbox.write("project/.env.production", "PASSWORD=hunter2\n");
+    sandbox.ok("shell --share project", "docker stack deploy -d -c /vagrant/stack.yml site\nwait 5s\nsave lab.rec");
+    let mut ui = open_file(&sandbox, "lab.rec");
+    ui.input(json!({ "compare": [1, "policy binpack"] }));
+    let dialog = run_on_page(&mut ui);
+    let file = dialog["file"][1].as_str().unwrap();
+    assert!(file.contains("replicas: 4") && !file.contains("hunter2"), "{file}");
+    sandbox.write("b.rec", file);
+    assert_eq!(warning_kinds(&report(&sandbox, "b.rec --seeds 1..2")), [""; 0]);
 }
 
 #[test]

@@ -84,7 +84,12 @@ impl Ui {
     }
 
     pub fn recording(&mut self) -> Recording {
-        Recording::parse(self.request(json!("snapshot"))["recording"].as_str().unwrap()).unwrap()
+        Recording::parse(&self.saved_text()).unwrap()
+    }
+
+    /// The file of the lab, which also holds its scenario and its sides.
+    pub fn saved_text(&mut self) -> String {
+        self.request(json!("snapshot"))["recording"].as_str().unwrap().to_owned()
     }
 
     pub fn replay(&mut self) -> Session {

@@ -90,7 +90,7 @@ fn a_question_that_is_playing_can_be_saved_and_swept() {
     ui.watch(1);
     ui.press("i");
     let file = ui.enter("save lab.rec")["downloads"][0].take();
-    assert_eq!(file, json!(["lab.rec", ui.recording().to_text()]));
+    assert_eq!(file, json!(["lab.rec", ui.saved_text()]));
     let sandbox = Sandbox::empty("question-saved");
     sandbox.write("lab.rec", file[1].as_str().unwrap());
     sandbox.ok("new mine --from lab.rec", "");

@@ -1,5 +1,6 @@
 //! The serde types of a recording file, and their conversions to and from the model's types.
 
+use super::experiment::{FileScenario, FileSides};
 use super::image::FileImage;
 use crate::engine::{Duration, limits};
 use crate::net::LinkSpec;
@@ -28,6 +29,10 @@ pub struct FileRecording {
     pub host: Vec<FileHost>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub image: Vec<FileImage>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scenario: Option<FileScenario>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sides: Option<FileSides>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mark: Vec<FileMark>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
