@@ -92,7 +92,7 @@ pub struct OpenedLesson {
 pub struct Update {
     /// In terminal mode, present when there is something new to draw.
     pub screen: Option<Frame>,
-    /// In graphical mode, the fields of `Workspace` that have changed.
+    /// The fields of `Workspace` that have changed. Terminal mode has only `output` and `prompt`, for screen readers.
     #[cfg_attr(test, ts(type = "Partial<Workspace> | null"))]
     pub panes: Option<Map<String, Value>>,
     pub saved: Saved,

@@ -33,8 +33,9 @@ pub struct Running {
     /// Milliseconds since the Unix epoch.
     now: fn() -> f64,
     area: Rect,
-    /// In graphical mode, the panes as they were last sent.
-    panes: Option<Map<String, Value>>,
+    is_graphical: bool,
+    /// The panes as they were last sent.
+    panes: Map<String, Value>,
     autosave: Autosave,
     storage: Rc<LocalStorage>,
     /// The files that `put` can read.
@@ -43,7 +44,8 @@ pub struct Running {
 
 impl Running {
     pub fn new(lab: Lab, autosave: Autosave, storage: Rc<LocalStorage>, now: fn() -> f64) -> Self {
-        Self { lab, autosave, storage, now, area: Rect::default(), panes: None, uploads: BTreeMap::new() }
+        let area = Rect::default();
+        Self { lab, autosave, storage, now, area, is_graphical: false, panes: Map::new(), uploads: BTreeMap::new() }
     }
 
     pub fn handle(&mut self, input: Input) -> Result<Update, Problem> {
@@ -61,9 +63,9 @@ impl Running {
         let submissions = saves.extract_if(.., |name| is_attempt && !name.ends_with(".toml")).collect();
         let downloads = self.downloads(exports, saves);
         let saved = self.save(Autosave::update);
-        let (redraw, graphical) = (typed || self.lab.is_changed(), self.panes.is_some());
-        let screen = (redraw && !graphical).then(|| self.screen());
-        let panes = (redraw && graphical).then(|| self.changed_panes());
+        let redraw = typed || self.lab.is_changed();
+        let screen = (redraw && !self.is_graphical).then(|| self.screen());
+        let panes = redraw.then(|| self.changed_panes());
         Ok(Update {
             screen,
             panes,
@@ -152,7 +154,8 @@ impl Running {
                 }
             }
             Input::Graphical(on) => {
-                self.panes = on.then(Map::new);
+                self.is_graphical = on;
+                self.panes.clear();
                 lab.use_panes(on);
             }
             Input::Keep => self.autosave.request_save(),
@@ -191,16 +194,23 @@ impl Running {
     }
 
     fn changed_panes(&mut self) -> Map<String, Value> {
-        let picture = self.lab.picture();
-        let workspace = Workspace { panes: self.lab.typed_panes(), picture };
-        let Value::Object(mut panes) = json!(workspace) else { return Map::new() };
-        let sent = self.panes.replace(panes.clone()).unwrap_or_default();
+        let current = if self.is_graphical {
+            let picture = self.lab.picture();
+            json!(Workspace { panes: self.lab.typed_panes(), picture })
+        } else {
+            self.lab.console_panes()
+        };
+        let Value::Object(mut panes) = current else { return Map::new() };
+        let sent = std::mem::replace(&mut self.panes, panes.clone());
         panes.retain(|name, pane| sent.get(name) != Some(pane));
         panes
     }
 
     fn lesson_text(&self) -> Option<String> {
-        let teller = self.lab.lesson().filter(|_| self.panes.is_none())?;
+        if self.is_graphical {
+            return None;
+        }
+        let teller = self.lab.lesson()?;
         Some(format!("{}\n{}\n{}", teller.heading(), self.lab.lesson_text()?, teller.footer()))
     }
 

@@ -920,7 +920,7 @@ export type Update = {
  */
 screen: Frame | null,
 /**
- * In graphical mode, the fields of `Workspace` that have changed.
+ * The fields of `Workspace` that have changed. Terminal mode has only `output` and `prompt`, for screen readers.
  */
 panes: Partial<Workspace> | null, saved: Saved,
 /**

@@ -163,9 +163,26 @@ impl Lab {
     pub(crate) fn typed_panes(&mut self) -> Panes<'_> {
         self.catch_up();
         self.changed = false;
+        let editor =
+            self.editor.as_ref().map(|editor| editor.view(self.labels.locale(), self.footer.save_warning.is_none()));
+        let lesson = match &self.suspended {
+            Some(own) => own.lesson.presenter.trial_panel(own.trial, &self.timeline),
+            None => self.lesson.as_ref().map(|lesson| lesson.panel(&self.timeline)),
+        };
+        let presentation = self.presentation_view();
+        let prompt = self.prompt_view();
+        Panes { output: self.output_lines(), anchor: self.scroll_anchor(), prompt, lesson, editor, presentation }
+    }
+
+    /// The fields of [`Panes`] that a screen reader needs beside a frame of the terminal UI.
+    pub(crate) fn console_panes(&self) -> serde_json::Value {
+        serde_json::json!({ "output": self.output_lines(), "prompt": self.prompt_view() })
+    }
+
+    fn prompt_view(&self) -> PromptView<'_> {
         let console = &self.console;
         let is_running = self.is_command_running();
-        let prompt = PromptView {
+        PromptView {
             label: if is_running { String::new() } else { self.timeline.prompt(self.terminal).to_string() },
             draft: console.line.text().split_at(console.line.cursor()),
             suggestion: console.suggestion(),
@@ -174,9 +191,11 @@ impl Lab {
             queued: &console.type_ahead,
             status: self.footer.message.as_deref(),
             fork: if let Some(Popup::Fork(line)) = &self.popup { Some(line) } else { None },
-        };
-        let editor =
-            self.editor.as_ref().map(|editor| editor.view(self.labels.locale(), self.footer.save_warning.is_none()));
+        }
+    }
+
+    fn output_lines(&self) -> Vec<OutputLine<'_>> {
+        let console = &self.console;
         let columns = usize::from(self.size.width.saturating_sub(2));
         let marks = console.marks(console.scrollback());
         let output = console.scrollback().lines.iter().enumerate().map(|(index, line)| {
@@ -184,12 +203,7 @@ impl Lab {
             let is_evidence = marks.iter().any(|mark| mark.line == index);
             OutputLine(&line.text, line.is_table, console.prompt_of(&line.text), clipped, is_evidence)
         });
-        let lesson = match &self.suspended {
-            Some(own) => own.lesson.presenter.trial_panel(own.trial, &self.timeline),
-            None => self.lesson.as_ref().map(|lesson| lesson.panel(&self.timeline)),
-        };
-        let presentation = self.presentation_view();
-        Panes { output: output.collect(), anchor: self.scroll_anchor(), prompt, lesson, editor, presentation }
+        output.collect()
     }
 
     fn scroll_anchor(&self) -> ScrollAnchor {
