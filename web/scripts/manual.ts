@@ -100,8 +100,10 @@ export function buildManual(): [name: string, path: string][] {
   const root = join(book, "src");
   try {
     cpSync("book.toml", join(book, "book.toml"));
+    cpSync("src/manual.css", join(book, "manual.css"));
     buildSync({ entryPoints: ["src/copyCommands.ts"], outfile: join(book, "copy-commands.js"), bundle: true });
     buildSync({ entryPoints: ["src/searchWhy.ts"], outfile: join(book, "search-why.js"), bundle: true });
+    buildSync({ entryPoints: ["src/manualKeyboard.ts"], outfile: join(book, "keyboard.js"), bundle: true });
     for (const name of CONTENTS) cpSync(join("..", name), join(root, name), { recursive: true });
     writeFileSync(join(root, SCENARIO_PAGE), `# Scenario keys\n\n~~~toml\n${read(join(root, SCENARIO_KEYS))}~~~\n`);
     for (const page of pagesIn(root, ""))
