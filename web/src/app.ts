@@ -39,6 +39,8 @@ export class App {
   private queuedRoutes = 0;
   /** A crash returns to the start page, so listing again could loop. */
   private hasListingFailed = false;
+  /** The user is stopping the simulator while a lab is open. */
+  private reopensLab = false;
 
   constructor() {
     addEventListener("focus", () => this.lab?.readOtherTabs());
@@ -76,6 +78,13 @@ export class App {
         await this.showHome();
       }
     });
+  }
+
+  /** Ends what the simulator is working on. An open lab is opened again as it was last saved, as by a reload. */
+  stop() {
+    if (this.lab && !this.lab.confirmLeaving()) return;
+    this.reopensLab = this.lab !== undefined;
+    this.simulator.stop();
   }
 
   async setLanguage(code: string) {
@@ -192,11 +201,15 @@ export class App {
     this.navigate();
   }
 
-  /** Reopening the lab could hang or crash again, so the user chooses it from the saved labs. */
+  /** A lab that has crashed, or was stopped while it opened, could do so again. The user chooses it from the saved labs. */
   private recover() {
     this.configured = false;
     this.closeLab();
-    this.go({});
+    if (!this.reopensLab) return this.go({});
+    this.reopensLab = false;
+    this.navigate();
+    // Opening a lab clears the notices, so this one comes after it.
+    this.run(async () => this.lab && notify(new Problem("stopped_lab"), "status"));
   }
 
   private async configure() {
@@ -311,7 +324,7 @@ export class App {
   private closeLab() {
     if (!this.lab) return;
     dismiss("submission");
-    this.lab.active = false;
+    this.lab.close();
     this.page.value = "loading";
   }
 

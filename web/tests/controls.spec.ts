@@ -2,11 +2,13 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
+import { study } from "./student";
 import {
   choose,
   click,
   expect,
   inRepository,
+  keepScreenshot,
   keys,
   openSandbox,
   paused,
@@ -77,6 +79,34 @@ test("Stop ends a scenario that takes long to load", async ({ page }) => {
   await click(page, "Stop");
   await expect(page.getByRole("alert")).toContainText("stopped");
   await openSandbox(page);
+});
+
+test("a slow line looks sent, and Stop returns to the lesson's step", async ({ page, context }) => {
+  // The worker never answers this line, however fast the machine is.
+  await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, "serviceWorker"));
+  await context.route("**/simulator.js", async (route) => {
+    const hang = `addEventListener("message", ({ data }) => {
+      if (data.input?.draft) self.line = data.input.draft[0];
+      while (data.input?.press === "enter" && self.line === "slow");
+    });`;
+    const response = await route.fetch();
+    await route.fulfill({ response, body: hang + (await response.text()) });
+  });
+  await page.goto("#lesson=1&seed=1");
+  await study(page, { steps: 1 });
+  await click(page, "Continue");
+  await run(page, "echo kept");
+  await type(page, "slow");
+  await expect(page.locator(".prompt-sent")).toHaveText(/\$ slow$/);
+  await expect(prompt(page)).toHaveValue("");
+  await keepScreenshot(page, "sent");
+
+  await click(page, "Stop");
+  await expect(page.getByRole("status")).toContainText("stopped");
+  await expect(page.locator(".lesson-head")).toContainText("Step 2 of");
+  await shows(page, "kept");
+  await run(page, "open http://h1:8010");
+  await expect(page.locator(".lesson")).toHaveAttribute("data-phase", "done");
 });
 
 test("the prompt completes, recalls and keeps up with fast typing", async ({ page }) => {

@@ -46,6 +46,11 @@ open_trial = Open trial { $number }
 action_recover = Recover files
 action_again = Restart step
 action_undo = Undo
+spoken_option = { $label }: { $text }
+spoken_chosen = Chosen: { $label }, { $text }
+spoken_next_command = Tab inserts: { $line }
+spoken_no_output = Finished without output: { $line }
+spoken_enter = Press Enter: { $action }
 
 ## Editor
 

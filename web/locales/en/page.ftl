@@ -163,6 +163,7 @@ no_files = The folder contains no files.
 too_many_files = The folder of a scenario or a course may have at most 1,000 files.
 several_labs = Open one scenario or recording at a time. These were found:
 stopped = The simulation was stopped. Your saved labs are unchanged.
+stopped_lab = The command was stopped. The lab is back at its last saved state.
 crashed = The simulator ran out of memory or hit a bug, and was restarted. Your saved labs are unchanged.
 load_failed = The simulator could not be loaded. Check your connection and that WebAssembly is enabled, then reload.
 bad_request = The simulator rejected a request from the page. Reload the page.

@@ -46,6 +46,11 @@ open_trial = Испытание { $number }
 action_recover = Вернуть файлы
 action_again = Заново
 action_undo = Отменить
+spoken_option = { $label }: { $text }
+spoken_chosen = Выбрано: { $label }, { $text }
+spoken_next_command = Tab вставит: { $line }
+spoken_no_output = Завершено без вывода: { $line }
+spoken_enter = Нажмите Enter: { $action }
 
 ## Editor
 

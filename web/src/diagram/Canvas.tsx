@@ -50,11 +50,11 @@ export function Canvas(props: CanvasProps) {
   };
 
   return (
-    // biome-ignore lint/a11y/useSemanticElements: this is a group of shapes, not of form fields
     <div
       ref={ref}
       class="diagram-canvas"
-      role="group"
+      // In a toolbar, screen readers pass the arrow keys on to the page.
+      role="toolbar"
       // biome-ignore lint/a11y/noNoninteractiveTabindex: the one tab stop of the shapes inside, which also scrolls
       tabIndex={0}
       aria-label={t("diagram_keys")}

@@ -1,6 +1,7 @@
 // The lines above and below the diagram: each swarm's verdicts, the services, the requests and the legend.
 
 import type { ComponentChildren } from "preact";
+import { useAnnouncement } from "../announcer";
 import type {
   Diagram,
   DiagramSubject,
@@ -68,10 +69,11 @@ export const Banner = ({ swarm, isNamed, election, children }: BannerProps) => (
 
 function Verdict({ verdict, subject, title }: { verdict: VerdictView; subject: DiagramSubject; title?: string }) {
   const sign = TONE_SIGNS[verdict.tone];
+  useAnnouncement(verdict.text);
   return (
     <button class={`status-tag status-${verdict.tone}`} title={title} {...opens(subject)}>
       {sign && <Sign name={sign} />}
-      <span aria-live="polite">{verdict.text}</span>
+      <span>{verdict.text}</span>
     </button>
   );
 }

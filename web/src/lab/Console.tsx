@@ -70,7 +70,7 @@ function lastOutputHeight(log: HTMLElement): number {
 }
 
 function Output({ lab, keepsColumns }: { lab: Lab; keepsColumns?: boolean }) {
-  const [log, ruler] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
+  const [log, ruler] = [useRef<HTMLElement>(null), useRef<HTMLSpanElement>(null)];
   const lines = lab.output.value;
   const tables = useMemo(() => tableColumns(lines), [lines]);
   const links = useMemo(() => references(lines.map(([text, , prompt]) => text.slice(prompt?.length))), [lines]);
@@ -99,7 +99,7 @@ function Output({ lab, keepsColumns }: { lab: Lab; keepsColumns?: boolean }) {
 
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
-    <div class="console-output" ref={log} role="log" aria-label={t("console_output")} tabIndex={0}>
+    <section class="console-output" ref={log} aria-label={t("console_output")} tabIndex={0}>
       <span class="console-ruler" ref={ruler} aria-hidden="true" />
       {lines.length === 0 && lab.lessonView.value?.phase === "incident" && (
         <div class="console-start">
@@ -125,7 +125,7 @@ function Output({ lab, keepsColumns }: { lab: Lab; keepsColumns?: boolean }) {
           {clippedError && <p class="console-error">ERROR: {clippedError}</p>}
         </div>
       ))}
-    </div>
+    </section>
   );
 }
 

@@ -1,6 +1,7 @@
 // The editor behind `nano`, `vi` and `edit`.
 
 import { useRef, useState } from "preact/hooks";
+import { useAnnouncement } from "../announcer";
 import type { EditorView } from "../generated";
 import { t } from "../messages";
 import { download } from "../transfer";
@@ -15,6 +16,9 @@ export function Editor({ lab, view }: { lab: Lab; view: EditorView }) {
   const code = useRef<Code | undefined>(undefined);
   const [asking, setAsking] = useState(false);
   const error = typeof view.check === "object" ? view.check.failed : undefined;
+  const problem = error?.line ? t("editor_error_at", { line: error.line, message: error.message }) : error?.message;
+  useAnnouncement(view.check === "passed" ? t("editor_passed") : (problem ?? ""));
+  useAnnouncement(view.message ?? "");
 
   const save = (close: boolean) => code.current && lab.send({ save: { text: code.current.text, close } });
   const downloadText = (): void => download(view.path.replace(/.*\//, ""), code.current?.text ?? view.text);
@@ -50,11 +54,11 @@ export function Editor({ lab, view }: { lab: Lab; view: EditorView }) {
         onExit={exit}
       />
       <div class="editor-status">
-        <div role="status">
+        <div>
           {error && (
             <button type="button" class="editor-error" onClick={() => code.current?.goTo(error.line ?? 1)}>
               <Icon name="alert" />
-              {error.line ? t("editor_error_at", { line: error.line, message: error.message }) : error.message}
+              {problem}
             </button>
           )}
           {view.check === "passed" && (

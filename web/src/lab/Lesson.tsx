@@ -41,7 +41,7 @@ export function Lesson({ lab }: { lab: Lab }) {
     const hasTrials = Boolean(body.current?.querySelector(".lesson-trials"));
     if (shown.current.page !== page) {
       body.current?.scrollTo(0, 0);
-      // In the stacked layout the whole page scrolls.
+      // In a narrow or short window the whole page scrolls.
       body.current?.previousElementSibling?.scrollIntoView({ block: "nearest" });
       // The student is back from a trial, or has reopened the lesson.
       if (hasTrials) showGoals(body.current);
@@ -62,11 +62,11 @@ export function Lesson({ lab }: { lab: Lab }) {
       <div class="lesson-head">
         <small>{view.position}</small>
         <h2 id="lesson-title">{view.title}</h2>
-        {total > 1 && <progress value={done} max={total} aria-label={t("lesson_progress")} />}
+        {/* A screen reader would speak its percentage before the answer. The position says the same. */}
+        {total > 1 && <progress value={done} max={total} title={t("lesson_progress")} aria-hidden="true" />}
       </div>
-      {/* A countdown among the goals would be read out at every change. */}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
-      <div class="lesson-body" ref={body} aria-live="polite" aria-busy={lab.running} tabIndex={0}>
+      <div class="lesson-body" ref={body} tabIndex={0}>
         <Blocks blocks={view.blocks} lab={lab} disabled={view.past} />
       </div>
       <div class="lesson-actions">

@@ -37,6 +37,7 @@ export function Prompt({ lab, children }: { lab: Lab; children: ComponentChildre
   const field = useRef<HTMLTextAreaElement>(null);
   const [text, setText] = useState("");
   const view = lab.prompt.value;
+  const sent = lab.sent.value;
 
   useLayoutEffect(() => {
     lab.draft.value = lab.prompt.peek()?.draft;
@@ -48,7 +49,14 @@ export function Prompt({ lab, children }: { lab: Lab; children: ComponentChildre
       setText(draft.join(""));
     });
   }, [lab]);
+  // The simulator's answer restores the text if it does not take the line.
+  useLayoutEffect(() => {
+    if (!sent?.isTyped || !field.current) return;
+    field.current.value = "";
+    setText("");
+  }, [sent]);
   if (!view) return null;
+  const isWorking = view.busy || sent !== undefined;
 
   const sendDraft = () => {
     if (!field.current) return;
@@ -64,7 +72,7 @@ export function Prompt({ lab, children }: { lab: Lab; children: ComponentChildre
   const onKeyDown = (event: KeyboardEvent) => {
     const key = field.current && keyName(event, field.current, view);
     const pages = { PageUp: -1, PageDown: 1 }[event.key];
-    const log = field.current?.closest(".console")?.querySelector("[role=log]");
+    const log = field.current?.closest(".console")?.querySelector(".console-output");
     if (key) press(key);
     else if (pages) log?.scrollBy(0, pages * log.clientHeight * 0.8);
     else return;
@@ -83,13 +91,17 @@ export function Prompt({ lab, children }: { lab: Lab; children: ComponentChildre
   return (
     <div class="prompt">
       {view.menu && <Completions menu={view.menu} onChoose={(index) => lab.send({ complete: index })} />}
+      {sent?.line && (
+        <div class="prompt-sent">
+          <span>{view.label}</span>
+          {sent.line}
+        </div>
+      )}
       <Queue commands={view.queued} />
-      <div class="prompt-status" role="status">
-        {view.status}
-      </div>
+      <div class="prompt-status">{view.status}</div>
       <div class="prompt-line">
-        <label for="prompt" class={view.busy ? "prompt-label busy" : "prompt-label"}>
-          {view.label}
+        <label for="prompt" class={isWorking ? "prompt-label busy" : "prompt-label"}>
+          {!sent && view.label}
         </label>
         <div class="prompt-field">
           {/* Gives the field its height, and shows the suggestion behind it. */}
@@ -104,7 +116,7 @@ export function Prompt({ lab, children }: { lab: Lab; children: ComponentChildre
             aria-label={t("prompt")}
             aria-describedby="prompt-help"
             aria-activedescendant={view.menu?.chosen == null ? undefined : `completion-${view.menu.chosen}`}
-            placeholder={t(view.busy ? "prompt_busy" : "prompt_placeholder")}
+            placeholder={t(view.busy ? "prompt_busy" : sent ? "busy" : "prompt_placeholder")}
             autocomplete="off"
             autocapitalize="off"
             // In lowercase, this sets a boolean property, for which "off" is true.

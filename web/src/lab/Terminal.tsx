@@ -1,6 +1,7 @@
 // The terminal mode: the terminal UI in xterm.js, which is downloaded when the mode is first used.
 
 import { useEffect, useRef, useState } from "preact/hooks";
+import { announce } from "../announcer";
 import { t } from "../messages";
 import { report } from "../notices";
 import { fontSize, screenReader, theme } from "../settings";
@@ -41,7 +42,7 @@ export function Terminal({ lab }: { lab: Lab }) {
   return (
     <div class="terminal-mode">
       <section id="terminal" ref={container} aria-label={t("terminal_help")} translate={false} />
-      <div id="lesson-text" class="hidden-text" aria-live="polite">
+      <div id="lesson-text" class="hidden-text">
         {lab.lessonText}
       </div>
       <div class="touch-keys">
@@ -65,14 +66,22 @@ export function Terminal({ lab }: { lab: Lab }) {
   );
 }
 
+const speedOf = (lab: Lab): string => t("speed", { speed: lab.speed.value });
+
+/** Every command changes the speed too, so only the user's own change is announced. */
+async function changeSpeed(lab: Lab, change: "slower" | "faster"): Promise<void> {
+  await lab.apply(change);
+  announce(speedOf(lab));
+}
+
 export function Playback({ lab }: { lab: Lab }) {
   const action = lab.running.value ? "pause" : "play";
   return (
     <div class="terminal-playback">
       <Button class="primary" icon={action} label={t(action)} onClick={() => lab.send("pause")} />
-      <Button class="quiet" label={t("slower")} onClick={() => lab.send("slower")} />
-      <output id="speed">{t("speed", { speed: lab.speed.value })}</output>
-      <Button class="quiet" label={t("faster")} onClick={() => lab.send("faster")} />
+      <Button class="quiet" label={t("slower")} onClick={() => changeSpeed(lab, "slower").catch(report)} />
+      <span id="speed">{speedOf(lab)}</span>
+      <Button class="quiet" label={t("faster")} onClick={() => changeSpeed(lab, "faster").catch(report)} />
     </div>
   );
 }

@@ -1,6 +1,7 @@
 // An open lab: drives its clock, publishes its state as signals and saves it.
 
 import { batch, signal } from "@preact/signals";
+import { announce, silence } from "../announcer";
 import type {
   EditorView,
   Frame,
@@ -22,6 +23,7 @@ import { checkPersistence, requestPersistence } from "../persistence";
 import { Problem } from "../protocol";
 import type { Mode } from "../settings";
 import type { Simulator } from "../simulator";
+import { Narrator, spokenDraft } from "../speech/narrator";
 import { addToHistory, applyWrites, isStored, type Position, storeItems } from "../storage";
 import { downloadSubmission } from "../submission";
 import { copy, downloadChecked, downloadRecording } from "../transfer";
@@ -30,15 +32,38 @@ const FRAME_MS = 50;
 /** A longer gap, as in a background tab, is not made up for. */
 const MAX_TICK_MS = 200;
 const CHECKPOINT_MS = 1000;
+/** A line that is answered sooner is not shown as sent, which would only flicker. */
+const SLOW_ANSWER_MS = 150;
 /** They cover the cluster, so the next command dismisses them. */
 const UPLOAD_NOTICES = ["upload_notes", "uploaded", "uploaded_stack"];
 /** The inputs with which the simulator may change the prompt's line. */
 const LINE_EDITS = ["press", "type", "paste", "insert", "complete", "forward", "back"];
 /** The inputs that are the user's own work, although they add nothing to the command history. */
 const OTHER_WORK = ["lesson", "upload", "save"];
+/** The keys with which the terminal UI fills in the prompt. */
+const RECALL_KEYS = ["tab", "shift-tab", "up", "down", "ctrl-r"];
 
 const isOneOf = (input: Input, names: string[]) =>
   names.some((name) => (typeof input === "string" ? name === input : name in input));
+
+/** The key that an input presses, at the prompt or in terminal mode. */
+function keyOf(input: Input): string | undefined {
+  if (typeof input === "string") return undefined;
+  if ("press" in input) return input.press;
+  return "key" in input ? input.key : undefined;
+}
+
+/** The line that an input enters, if the prompt holds `draft`. */
+function enteredLine(input: Input, draft: string | undefined): string | undefined {
+  if (typeof input === "string") return undefined;
+  if ("run" in input) return input.run;
+  if ("lesson" in input) return input.lesson;
+  return keyOf(input) === "enter" ? draft : undefined;
+}
+
+/** The text that Enter would send. With a chosen completion, it would insert that instead. */
+const sendableDraft = (prompt?: PromptView): string | undefined =>
+  prompt?.menu?.chosen == null ? prompt?.draft.join("") : undefined;
 
 /** Kept in `history.state`, so that each tab reloads its own lab while the address stays a link that others can open. */
 export interface TabState extends Position {
@@ -79,6 +104,8 @@ export class Lab {
   readonly draft = signal<PromptView["draft"] | undefined>(undefined);
   /** Inputs in flight that change the prompt's line. Until they are answered, the text field is out of date. */
   pendingEdits = 0;
+  /** A line whose answer is slow to come. `isTyped` tells whether it came from the prompt's field. */
+  readonly sent = signal<{ line: string; isTyped: boolean } | undefined>(undefined);
 
   /** The terminal mode's screen, and its lesson text for screen readers. */
   readonly frame = signal<Frame | undefined>(undefined);
@@ -91,7 +118,10 @@ export class Lab {
   /** The address under which the lab is shown. */
   address = location.href;
   private tab: TabState | null = null;
-  private pending = 0;
+  /** The inputs that the simulator has yet to answer, oldest first. */
+  private readonly pending: Input[] = [];
+  private readonly narrator = new Narrator();
+  private sentTimer?: number;
   /** A lab may also be saved while the user only watches it. */
   private hasOwnWork = false;
   /** Zero while the lab is paused, so that a pause is not made up for, whereas a slow frame is. */
@@ -113,7 +143,7 @@ export class Lab {
 
   /** An answer that another tab has shown also counts as help in this one. */
   readOtherTabs() {
-    if (this.lesson && !this.pending) this.send({ conflict: { items: storeItems(), retry: false } });
+    if (this.lesson && !this.pending.length) this.send({ conflict: { items: storeItems(), retry: false } });
   }
 
   async setMode(mode: Mode) {
@@ -124,12 +154,16 @@ export class Lab {
   async apply(input: Input): Promise<void> {
     if (!this.active) return;
     const edits = Number(isOneOf(input, LINE_EDITS));
-    this.pending++;
+    this.pending.push(input);
+    this.sentTimer ??= window.setTimeout(() => this.showSent(), SLOW_ANSWER_MS);
     this.pendingEdits += edits;
     this.state.value = "busy";
     const update = await this.simulator.call("input", input).finally(() => {
-      this.pending--;
+      this.pending.shift();
       this.pendingEdits -= edits;
+      clearTimeout(this.sentTimer);
+      this.sentTimer = this.pending.length ? window.setTimeout(() => this.showSent(), SLOW_ANSWER_MS) : undefined;
+      if (enteredLine(input, "") !== undefined) this.sent.value = undefined;
     });
     this.origin.title = update.title ?? this.origin.title;
     this.hasUnsavedText = update.unsavedText;
@@ -145,7 +179,9 @@ export class Lab {
       this.active = false;
       return this.onQuit(update.notRun, update.next ? this.lesson?.next : null);
     }
+    const line = enteredLine(input, sendableDraft(this.prompt.value));
     batch(() => this.show(update));
+    this.narrate(input, line);
     if (edits && !this.pendingEdits && this.prompt.value) this.draft.value = [...this.prompt.value.draft];
     if (update.running) this.scheduleTick();
     else this.lastTick = 0;
@@ -157,6 +193,13 @@ export class Lab {
   /** Reruns sides A and B with these `policy` commands. An empty line is the lab as typed; two close the comparison. */
   async compare(lines: string[]) {
     for (const [side, line] of lines.entries()) await this.apply({ compare: [side, line] });
+  }
+
+  /** Ends the lab's input and its announcements. */
+  close() {
+    this.active = false;
+    this.narrator.stop();
+    silence();
   }
 
   snapshot() {
@@ -226,7 +269,7 @@ export class Lab {
       () => {
         this.tickTimer = undefined;
         // Ticks must not pile up ahead of Ctrl-C.
-        if (this.pending) return this.scheduleTick();
+        if (this.pending.length) return this.scheduleTick();
         const now = performance.now();
         const elapsed = now - (this.lastTick || start);
         this.lastTick = now;
@@ -235,6 +278,35 @@ export class Lab {
       },
       FRAME_MS - Math.min(start - this.lastTick, FRAME_MS),
     );
+  }
+
+  private showSent() {
+    this.sentTimer = undefined;
+    let draft = sendableDraft(this.prompt.value);
+    for (const input of this.pending) {
+      if (typeof input === "object" && "draft" in input) draft = input.draft.join("");
+      const line = enteredLine(input, draft);
+      if (line === undefined) continue;
+      this.sent.value = { line, isTyped: isOneOf(input, ["press"]) };
+      return;
+    }
+  }
+
+  private narrate(input: Input, line: string | undefined) {
+    const prompt = this.prompt.value;
+    // After an open quote, Enter only begins another row of the prompt.
+    const isUnfinished = keyOf(input) === "enter" && prompt?.draft.join("") !== "";
+    const lesson = this.lessonText.value || this.lessonView.value;
+    const state = { output: this.output.value, prompt, lesson, running: this.running.value };
+    this.narrator.update(state, isUnfinished ? undefined : line);
+    if (prompt && this.fillsPromptUnnoticed(keyOf(input) ?? "")) announce(spokenDraft(prompt));
+  }
+
+  private fillsPromptUnnoticed(key: string): boolean {
+    // A screen reader reads the page's field after an arrow key, and the chosen item of its menu.
+    if (this.mode.value === "diagram") return key === "tab" && this.prompt.value?.menu?.chosen == null;
+    // Without a cursor, the keys act on a view.
+    return RECALL_KEYS.includes(key) && Boolean(this.frame.value?.cursor);
   }
 
   private show({ screen, panes, running, speed, lessonText }: Update) {
@@ -246,8 +318,8 @@ export class Lab {
     if (panes?.lesson !== undefined) this.lessonView.value = panes.lesson;
     if (panes?.picture !== undefined) this.picture.value = panes.picture;
     if (panes?.editor !== undefined) this.editor.value = panes.editor;
-    if (!this.pending) this.state.value = running ? "running" : "paused";
-    if (!running) this.lessonText.value = lessonText ?? "";
+    if (!this.pending.length) this.state.value = running ? "running" : "paused";
+    this.lessonText.value = lessonText ?? "";
     this.running.value = running;
     this.speed.value = speed;
     this.title.value = this.origin.title;

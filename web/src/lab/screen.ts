@@ -100,6 +100,8 @@ export class Screen {
   configure(theme: keyof typeof THEMES, fontSize: number, screenReader: boolean) {
     this.terminal.options.theme = THEMES[theme];
     this.terminal.options.screenReaderMode = screenReader;
+    // The mode makes the rows readable. Its live region would speak every redrawn row, with its frames.
+    this.container.querySelector(".live-region")?.remove();
     this.chosenFontSize = fontSize;
     this.fit();
   }

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
+import { useAnnouncement } from "../announcer";
 import type { Input } from "../generated";
 import { focusPrompt, isInField } from "../lab/focus";
 import type { Lab } from "../lab/lab";
@@ -85,14 +86,14 @@ export function Present({ lab, children }: { lab: Lab; children: ComponentChildr
   }, [showsSlide]);
 
   const slide = showsSlide && picture?.slide;
+  const caption = slide ? "" : (picture?.step ?? "");
+  useAnnouncement(caption);
   const kinds = [!showsConsole && "present-no-console", picture?.poll && "present-poll", slide && "present-slides"];
   return (
     <div class={["present", ...kinds].filter(Boolean).join(" ")}>
       <div class="present-bar">
         <h1>{lab.title.value}</h1>
-        <p class="present-caption" aria-live="polite">
-          {!slide && picture?.step}
-        </p>
+        <p class="present-caption">{caption}</p>
         {offersReturn && <Button class="primary" label={t("present_return")} onClick={() => lab.send("forward")} />}
         <button
           type="button"

@@ -1,6 +1,7 @@
 // A stop of a presentation: the sentence, and each command with its output.
 
 import { Fragment } from "preact";
+import { useAnnouncement } from "../announcer";
 import { Sign } from "../diagram/glyphs";
 import type { SlideCommand, SlideView } from "../generated";
 import type { Lab } from "../lab/lab";
@@ -20,9 +21,10 @@ export function Slide({ lab, slide }: { lab: Lab; slide: SlideView }) {
   // A scenario's own description has only one language.
   const builtIn = presentationOf(lab.origin.scenario);
   const sentence = isStart && builtIn ? t(`demo_${builtIn}_about`) : caption;
+  useAnnouncement(sentence.replaceAll("`", ""));
   return (
     <section class="slide" aria-label={t("slide")} data-stop={isStop ? number : undefined}>
-      <p class="slide-caption" aria-live="polite">
+      <p class="slide-caption">
         <Prose text={sentence} />
       </p>
       <nav aria-label={t("slide_controls")}>

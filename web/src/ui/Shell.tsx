@@ -1,6 +1,7 @@
 // What surrounds every page: the toolbar, notices, dialogs and file input.
 
 import { useEffect, useState } from "preact/hooks";
+import { Announcer, announce } from "../announcer";
 import type { App } from "../app";
 import { Drill } from "../drill/Drill";
 import { chosen, dropped } from "../files";
@@ -37,6 +38,7 @@ export function Shell({ app }: { app: App }) {
       {page === "drill" && <Drill app={app} />}
       {lab && <LabPage key={lab} lab={lab} />}
       <Notices app={app} />
+      <Announcer />
       <DropZone app={app} />
       <input id="files" type="file" multiple hidden onChange={pick} />
       <input id="folder" type="file" {...{ webkitdirectory: true }} hidden onChange={pick} />
@@ -80,11 +82,12 @@ const Notices = ({ app }: { app: App }) => (
 
 function Busy({ app }: { app: App }) {
   const percent = app.simulator.downloaded.value;
+  useEffect(() => announce(percent === undefined ? t("busy") : ""), [percent]);
   if (percent === undefined) {
     return (
-      <div class="notice" aria-live="polite">
+      <div class="notice">
         <p>{t("busy")}</p>
-        <Button label={t("stop")} onClick={() => app.simulator.stop()} />
+        <Button label={t("stop")} onClick={() => app.stop()} />
       </div>
     );
   }
