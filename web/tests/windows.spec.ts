@@ -10,6 +10,7 @@ import {
   drop,
   expect,
   inRepository,
+  keepScreenshot,
   LAPTOP,
   nextStop,
   openSandbox,
@@ -139,12 +140,69 @@ for (const [language, lessons] of Object.entries(IS_FULL ? { en: LESSONS, ru: [1
 test.describe("on a phone", () => {
   test.use({ viewport: PHONE, hasTouch: true, isMobile: true });
 
+  test("the task stays in view when the keyboard opens", async ({ page }) => {
+    await page.goto("#lesson=1&seed=1");
+    await press(page, page.locator(".lesson-actions .primary"));
+    await page.locator(".timeline").scrollIntoViewIfNeeded();
+    await page.locator("#prompt").tap();
+    await page.setViewportSize({ ...PHONE, height: 360 });
+    await expect(page.locator(".lesson-commands .next")).toBeInViewport({ ratio: 0.95 });
+    await expect(page.locator("#prompt")).toBeInViewport({ ratio: 0.95 });
+  });
+
   test("the evidence of lesson 6 is in view, with the text that points at it", async ({ page }) => {
     await walk(page, "#lesson=6&seed=1", async (moment, isDone) => {
       if (isDone) await checkPhone(page, moment, `${EVIDENCE}, .lesson-body > .success:first-child`);
     });
   });
 });
+
+const SHORT_WINDOWS = {
+  "a laptop at 150 % zoom": { viewport: { width: 910, height: 430 } },
+  "a phone with its keyboard open": { viewport: { width: 390, height: 360 }, hasTouch: true, isMobile: true },
+};
+const ANSWER = ".console-output > :last-child";
+
+for (const [name, device] of Object.entries(SHORT_WINDOWS)) {
+  test.describe(`on ${name}`, () => {
+    test.use(device);
+
+    async function expectInView(page: Page, selectors: string[], moment: string) {
+      await settle(page);
+      await keepScreenshot(page, moment);
+      for (const selector of [...selectors, "#prompt"]) {
+        await expect(page.locator(selector), `${selector}, ${moment}`).toBeInViewport({ ratio: 0.95 });
+      }
+    }
+
+    test("the task, the answer and the prompt are in view together, above the diagram", async ({ page }) => {
+      await page.goto("#lesson=1&seed=1");
+      await press(page, page.locator(".lesson-actions .primary"));
+      await page.locator("#prompt").focus();
+      await page.locator(".timeline").scrollIntoViewIfNeeded();
+      await page.keyboard.type(await page.locator(".lesson-commands .next").innerText());
+      await expectInView(page, [".lesson-body > p", ".lesson-commands .next"], "typed");
+      await run(page, "");
+      await expectInView(page, [".lesson-body > .success", ".lesson-actions .primary", "[data-evidence]"], "answered");
+
+      await page.locator(".diagram-canvas").scrollIntoViewIfNeeded();
+      expect(await page.evaluate(findCutOff, ".host-frame")).toEqual([]);
+    });
+
+    test("a lesson can be finished", async ({ page }) => {
+      await page.goto("#lesson=1&seed=1&lang=ru");
+      await study(page, { onPhase: () => expect(page.locator(".lesson-body > :first-child")).toBeVisible() });
+      await expect(page.locator(".lesson")).toHaveAttribute("data-phase", "over");
+    });
+
+    test("the suggested faults, the answer and the prompt are in view together", async ({ page }) => {
+      await openSandbox(page, "#traffic");
+      await page.locator("#prompt").focus();
+      await run(page, "docker service ls");
+      await expectInView(page, [".suggestion-fault >> nth=0", ANSWER], "traffic");
+    });
+  });
+}
 
 for (const language of IS_FULL ? ["en", "ru"] : ["ru"]) {
   for (const name of IS_FULL ? PRESENTATIONS : ["partition"]) {

@@ -7,6 +7,9 @@ import type { Lab } from "./lab";
 const FIELDS = "textarea, input, select, dialog, [contenteditable], [role=menu], [role=dialog]";
 const CONTROLS = "a, button, summary, [role=button], [role=slider]";
 
+/** The window in which `short.css` puts the task and the console on the first screen. */
+const SHORT_WINDOW = "(max-height: 480px)";
+
 const isIn = ({ target }: Event, selector: string) => target instanceof Element && target.closest(selector) !== null;
 
 /** Whether the key or the paste is aimed at an element that uses it. */
@@ -15,6 +18,14 @@ export const isInField = (event: Event) => isIn(event, FIELDS);
 /** Focuses the prompt, or the terminal or editor that takes its place. */
 export function focusPrompt() {
   document.querySelector<HTMLElement>("#lab :is(textarea, .cm-content)")?.focus({ preventScroll: true });
+}
+
+/** A browser scrolls only the prompt into view, when its user types or a phone's keyboard opens. */
+function showTaskAndPrompt() {
+  const prompt = document.querySelector(".workspace #prompt:focus");
+  if (!prompt || !matchMedia(SHORT_WINDOW).matches) return;
+  const isOnFirstScreen = prompt.getBoundingClientRect().top + scrollY < innerHeight;
+  if (isOnFirstScreen) scrollTo(0, 0);
 }
 
 /** Listens until the returned function is called. */
@@ -53,6 +64,8 @@ export function keepFocusInPrompt(lab: Lab) {
   addEventListener("click", onClick, options);
   addEventListener("keydown", onKeyDown, options);
   addEventListener("paste", onPaste, options);
+  for (const type of ["input", "resize"])
+    addEventListener(type, () => requestAnimationFrame(showTaskAndPrompt), options);
   addEventListener("change", (event) => isIn(event, ".toolbar") && !isTouchScreen() && focusPrompt(), options);
   return () => listeners.abort();
 }
