@@ -1,8 +1,9 @@
 // Assembles dist/ from the page's sources, the manual and the WebAssembly module that is given as the argument.
 
 import { createHash } from "node:crypto";
-import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { gzipSync } from "node:zlib";
+import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { brotliCompressSync, constants, gzipSync } from "node:zlib";
 import { type BuildOptions, build, type Plugin } from "esbuild";
 import subsetFont from "subset-font";
 import { buildManual } from "./manual";
@@ -51,12 +52,19 @@ const { metafile } = await build({
   define: { CATALOGUES: JSON.stringify(Object.fromEntries(catalogues)), MANUAL_PAGES: JSON.stringify(manualPages) },
   plugins: [fonts],
 });
+// Static hosts offer gzip at best, whose window of 32 kB misses most of the module's repeated code. The highest
+// qualities of Brotli would add a minute to each build.
+const params = { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 24 };
+const compressed = brotliCompressSync(readFileSync(wasm), { params });
+// With the suffix `.br`, some servers would make the browser decode it.
+writeFileSync("dist/assets/swarmlab.wasm.bin", compressed);
+copyFileSync(createRequire(import.meta.url).resolve("brotli-dec-wasm/web/bg.wasm"), "dist/assets/brotli.wasm");
 await build({
   ...options,
   entryPoints: ["src/workers/simulator.ts"],
-  define: { MODULE_BYTES: String(statSync(wasm).size) },
+  // The decoder is written as a module, and the worker is a classic script.
+  define: { MODULE_BYTES: String(compressed.length), "import.meta.url": "location.href" },
 });
-copyFileSync(wasm, "dist/assets/swarmlab.wasm");
 
 // The folder is named after its content, so that no cache can mix the files of two versions.
 const names = readdirSync("dist/assets").sort();
@@ -77,7 +85,7 @@ const bundled = Object.keys(metafile.inputs).flatMap(
 const packages = [...new Set(bundled)].filter((name) => name !== "@fluent/bundle").sort();
 const licences = [
   `swarmlab\n\n${text("../LICENSE-MIT")}`,
-  `swarmlab (alternatively), @fluent/bundle\n\n${text("../LICENSE-APACHE")}`,
+  `swarmlab (alternatively), @fluent/bundle, brotli-dec-wasm\n\n${text("../LICENSE-APACHE")}`,
   "The scripts and styles in manual/ come from mdBook, under the MPL 2.0: https://github.com/rust-lang/mdBook",
   ...packages.map((name) => `${name}\n\n${text(`node_modules/${name}/LICENSE`)}`),
 ];

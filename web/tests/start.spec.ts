@@ -31,7 +31,7 @@ base("a click during the download shows its progress, and then the lab", async (
     const half = Math.ceil(content.length / 2);
     response.writeHead(original.status, { "content-type": original.headers.get("content-type") ?? "" });
     response.write(content.subarray(0, half));
-    if (request.url?.endsWith(".wasm")) await released;
+    if (request.url?.endsWith(".wasm.bin")) await released;
     response.end(content.subarray(half));
   });
   await new Promise<void>((resolve) => slow.listen(0, "127.0.0.1", resolve));

@@ -183,7 +183,7 @@ test.describe("without the simulator", () => {
   test.use({ serviceWorkers: "block" });
 
   test("saved work can still be downloaded", async ({ page, context }) => {
-    await context.route("**/*.wasm", (route) => route.fulfill({ contentType: "application/wasm", body: "" }));
+    await context.route("**/*.wasm.bin", (route) => route.fulfill({ body: "" }));
     await restoreStorage(page, "f45fd38");
     const button = page.locator("#saved li", { hasText: "Passed" }).getByRole("button", { name: "Download" });
     expect(gradeOf(await downloaded(page, () => button.click()))).toMatchObject(BEST);

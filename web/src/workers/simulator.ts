@@ -1,15 +1,16 @@
 // The worker that runs the WebAssembly module. It answers every request, in order.
 
+import loadDecoder, { decompress } from "brotli-dec-wasm/web";
 import { type Answer, Problem, type WorkerMessage } from "../protocol";
 
 type Exports = { memory: WebAssembly.Memory; reserve(length: number): number; handle(): void };
 
-/** The module's size. The response's length is of no use, because a server may compress it. */
+/** The size of the compressed module. The response's length is of no use, because a server may compress it. */
 declare const MODULE_BYTES: number;
 
-/** Downloads the module, and reports each further percent. */
+/** Downloads the compressed module, and reports each further percent. */
 async function download(): Promise<ArrayBuffer> {
-  const response = await fetch("swarmlab.wasm");
+  const response = await fetch("swarmlab.wasm.bin");
   if (!response.ok) throw new Error(`${response.url}: HTTP ${response.status}`);
   let received = 0;
   let reported = 0;
@@ -25,6 +26,12 @@ async function download(): Promise<ArrayBuffer> {
   return new Response(response.body?.pipeThrough(counter)).arrayBuffer();
 }
 
+/** Not all supported browsers can decompress Brotli for a script, so the site brings its own decoder. */
+async function moduleBytes(): Promise<BufferSource> {
+  const [compressed] = await Promise.all([download(), loadDecoder({ module_or_path: "brotli.wasm" })]);
+  return decompress(new Uint8Array(compressed)) as Uint8Array<ArrayBuffer>;
+}
+
 async function load(): Promise<(request: unknown) => Answer> {
   let output = "";
   // Addresses arrive as signed integers.
@@ -38,7 +45,7 @@ async function load(): Promise<(request: unknown) => Answer> {
     },
   };
   // Unlike instantiateStreaming, this works whatever content type the server sends.
-  const exports = (await WebAssembly.instantiate(await download(), { host })).instance.exports as Exports;
+  const exports = (await WebAssembly.instantiate(await moduleBytes(), { host })).instance.exports as Exports;
   return (request) => {
     output = "";
     try {
