@@ -16,15 +16,7 @@ background_switch_off = Stop traffic
 background_help =
     &                 returns at once; without `for=`, sends until `load stop`
     `load` alone lists the loads in the background.
-first_minute_node = Cut a worker's power
-first_minute_quorum = Lose the quorum
-first_minute_update = Deploy the wrong image
 policy_label_changed = { $first }, then { $current } from { $since }
-first_minute_menu = A service under traffic, with things to break
-first_minute_greeting =
-    Clients are calling web. Try one of these; Tab lists them with their repairs:
-    { $commands }
-first_minute_repair = Repair that
 live_no_port = Traffic needs a service that publishes a TCP port, such as with `-p 8080:80`.
 live_keys_help = inject a fault / traffic
 live_key_traffic = start or stop traffic

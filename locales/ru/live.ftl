@@ -16,15 +16,7 @@ background_switch_off = Выключить трафик
 background_help =
     &                 сразу возвращает приглашение; без `for=` работает до `load stop`
     `load` без аргументов показывает фоновые нагрузки.
-first_minute_node = Обесточить рабочий узел
-first_minute_quorum = Потерять кворум
-first_minute_update = Развернуть не тот образ
 policy_label_changed = { $first }, с { $since } — { $current }
-first_minute_menu = Сервис под нагрузкой, который можно сломать
-first_minute_greeting =
-    Клиенты обращаются к web. Сломайте что-нибудь; Tab покажет и как починить:
-    { $commands }
-first_minute_repair = Исправить это
 live_no_port = Для трафика нужен сервис с опубликованным TCP-портом, например `-p 8080:80`.
 live_keys_help = вызвать сбой / трафик
 live_key_traffic = вкл./выкл. трафик

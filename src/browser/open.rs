@@ -90,8 +90,6 @@ impl Opener<'_> {
         }
         if has_traffic {
             lab.start_first_minute();
-        } else {
-            lab.resume_first_minute();
         }
         if policies {
             // Otherwise binpack fills the managers, and the loss of a worker costs it nothing.

@@ -28,7 +28,7 @@ use crate::swarm::world::World;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-pub(crate) use failures::failed_tasks;
+pub(crate) use failures::{failed_tasks, shown_failures};
 pub(crate) use hosts::{Role, capitalised};
 pub(crate) use overlays::{Discovery, OverlayDetail, OverlayMember, Overlays};
 pub(crate) use raft::VOTES_SHOWN;

@@ -14,7 +14,7 @@ use super::view::{RaftLogs, election_summary};
 use crate::engine::{Duration, Time};
 use crate::lesson::{LessonPresenter, Phase};
 use crate::observe::diagram::{Diagram, Inventory, OverlayDetail, Overlays};
-use crate::scenario::first_minute::Suggestion;
+use crate::scenario::first_minute::{Button, Caption, Suggestion};
 use crate::scenario::presentation::Tab;
 use crate::session::TrafficSwitch;
 use serde::{Deserialize, Serialize};
@@ -114,6 +114,8 @@ pub(crate) struct Picture {
     comparison: Option<ComparisonView>,
     /// What to break, in the lab that opens under traffic.
     suggestions: Vec<SuggestionView>,
+    /// What the latest of them has led to.
+    caption: Option<CaptionView>,
     /// For the services that publish a port.
     switches: Vec<SwitchView>,
 }
@@ -134,6 +136,13 @@ struct SuggestionView {
     title: String,
     command: &'static str,
     repair: &'static str,
+}
+
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+struct CaptionView {
+    text: String,
+    button: Option<Button>,
 }
 
 /// How much to show of the overlay networks. A lesson shows only their members until its first step with the Network
@@ -201,6 +210,9 @@ impl Lab {
             reservations: if view == Some(Tab::Scheduler) { Reservation::all(cx.world, false) } else { Vec::new() },
             comparison,
             suggestions: self.suggestions().map(suggestion).collect(),
+            caption: self
+                .story_caption()
+                .map(|Caption { text, button }| CaptionView { text: self.labels.render(&text), button }),
             switches,
         })
     }

@@ -147,6 +147,7 @@ impl Lab {
             departure: None,
             changed: true,
         };
+        lab.resume_first_minute();
         lab.refresh();
         lab.reprint_journal();
         lab.greet();

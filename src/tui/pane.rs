@@ -10,6 +10,7 @@ pub(super) mod lesson;
 pub(super) mod narration;
 pub(super) mod popup;
 pub(super) mod slide;
+pub(super) mod story;
 pub(super) mod timeline;
 pub(super) mod views;
 

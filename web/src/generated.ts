@@ -7,6 +7,10 @@ export type Action = { kind: string, line: string, primary: boolean, };
 
 export type Block = { "paragraph": Array<Span> } | { "lead": Array<Span> } | { "remark": Array<Span> } | { "list": Array<Array<Span>> } | { "listing": Array<string> } | { "commands": Array<Command> } | { "options": Array<Choice> } | { "groups": Array<[string, Array<Choice>]> } | "confidence" | { "goals": Array<Goal> } | { "trials": { heading: string, failed: Array<FailedTrial>, } } | { "note": { tone: Tone, title: string, blocks: Array<Block>, } };
 
+export type Button = "break" | "repair";
+
+export type CaptionView = { text: string, button: Button | null, };
+
 /**
  * What the start page lists.
  */
@@ -482,6 +486,10 @@ reservations: Array<Reservation>, comparison: ComparisonView | null,
  * What to break, in the lab that opens under traffic.
  */
 suggestions: Array<SuggestionView>,
+/**
+ * What the latest of them has led to.
+ */
+caption: CaptionView | null,
 /**
  * For the services that publish a port.
  */

@@ -65,6 +65,12 @@ pub(super) fn current(world: &World, state: &State, now: Time) -> BTreeMap<TaskK
     slots.into_values().filter_map(failure).collect()
 }
 
+/// The tasks of the [`current`] failures that the leader reports.
+pub(crate) fn shown_failures(world: &World) -> Vec<TaskKey> {
+    let Some((host, leader)) = world.swarm_leader() else { return Vec::new() };
+    current(world, &leader.state, world.host(host).clock.wall(world.now())).into_keys().collect()
+}
+
 /// A sentence for each of the [`current`] failures that the leader reports, newest first.
 pub(crate) fn failed_tasks(world: &World) -> Vec<Text> {
     let Some((host, leader)) = world.swarm_leader() else { return Vec::new() };

@@ -8,14 +8,14 @@ use crate::tui::messages::Messages;
 use crate::tui::pane::popup::Popup;
 use crate::tui::theme::StyleRole;
 
-/// Playback speeds, in thousandths of real time.
-pub(in crate::tui) const SPEEDS: [u32; 9] = [100, 300, 1_000, 3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000];
+/// The playback speeds that the user steps through, in thousandths of real time.
+const SPEEDS: [u32; 9] = [100, 300, 1_000, 3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000];
 
-/// Index of real-time speed.
-pub(in crate::tui) const NORMAL_SPEED: usize = 2;
+/// Real time.
+const NORMAL_SPEED: u32 = 1_000;
 
-/// Index of the speed at which commands run until the user chooses one.
-pub(in crate::tui) const COMMAND_SPEED: usize = 4;
+/// The speed at which commands run until the user chooses one.
+pub(in crate::tui) const COMMAND_SPEED: u32 = 10_000;
 
 /// Virtual time that passes between two checks of the real clock.
 const SLICE: Duration = Duration::from_millis(100);
@@ -27,8 +27,8 @@ pub(in crate::tui) struct Clock {
     pub running: bool,
     /// Time runs until the typed command finishes, even while paused.
     pub run_for_command: bool,
-    /// Index into [`SPEEDS`].
-    pub speed: usize,
+    /// In thousandths of real time. A lab may open at a speed between two of [`SPEEDS`].
+    pub speed: u32,
     /// The user has set the speed, so commands run at it too.
     is_speed_chosen: bool,
 }
@@ -38,21 +38,29 @@ impl Clock {
         Self { running, run_for_command: false, speed: NORMAL_SPEED, is_speed_chosen: false }
     }
 
-    /// The index of the speed that is shown. `is_waiting` says that a command or the lesson needs time to pass.
-    fn speed_index(&self, is_waiting: bool) -> usize {
+    /// The speed that is shown. `is_waiting` says that a command or the lesson needs time to pass.
+    fn shown_speed(&self, is_waiting: bool) -> u32 {
         if is_waiting && !self.is_speed_chosen { self.speed.max(COMMAND_SPEED) } else { self.speed }
     }
 
-    /// Chooses the speed that is `steps` above the one that is shown.
-    pub(super) fn change_speed(&mut self, steps: isize, is_waiting: bool) {
-        self.speed = self.speed_index(is_waiting).saturating_add_signed(steps).min(SPEEDS.len() - 1);
+    /// Chooses the next speed above the one that is shown.
+    pub(super) fn speed_up(&mut self, is_waiting: bool) {
+        let shown = self.shown_speed(is_waiting);
+        self.speed = SPEEDS.into_iter().find(|speed| *speed > shown).unwrap_or(shown);
+        self.is_speed_chosen = true;
+    }
+
+    /// Chooses the next speed below the one that is shown.
+    pub(super) fn slow_down(&mut self, is_waiting: bool) {
+        let shown = self.shown_speed(is_waiting);
+        self.speed = SPEEDS.into_iter().rfind(|speed| *speed < shown).unwrap_or(shown);
         self.is_speed_chosen = true;
     }
 
     /// Starts time at the lowest speed, from real time upwards, at which a virtual span passes within `real`.
     pub(super) fn play_within(&mut self, span: Duration, real: Duration) {
-        let speed = (NORMAL_SPEED..SPEEDS.len()).find(|index| real * i64::from(SPEEDS[*index] / 1_000) >= span);
-        self.speed = speed.unwrap_or(SPEEDS.len() - 1);
+        let speed = SPEEDS.into_iter().find(|speed| *speed >= NORMAL_SPEED && real * i64::from(speed / 1_000) >= span);
+        self.speed = speed.unwrap_or(SPEEDS[SPEEDS.len() - 1]);
         self.running = true;
     }
 
@@ -83,7 +91,7 @@ impl Clock {
         if is_paused && !self.is_speed_chosen {
             return (state.to_owned(), style);
         }
-        let speed = Pace::Steady(SPEEDS[self.speed_index(is_waiting)]).to_string();
+        let speed = Pace::Steady(self.shown_speed(is_waiting)).to_string();
         let speed = if speed.contains('.') { speed.replace("00x", "x") } else { speed };
         (format!("{state} {speed}"), style)
     }
@@ -120,7 +128,7 @@ impl Lab {
 
     /// The speed in use, or while paused the one at which time will run.
     pub(crate) fn shown_speed(&self) -> u32 {
-        SPEEDS[self.clock.speed_index(self.is_waiting())]
+        self.clock.shown_speed(self.is_waiting())
     }
 
     /// Whether a command or the lesson needs time to pass, even while paused.
@@ -132,7 +140,7 @@ impl Lab {
 
     /// The speed that the user chose, in thousandths of real time. Unlike [`Lab::speed`], it ignores pauses and commands.
     pub fn chosen_speed(&self) -> u32 {
-        SPEEDS[self.clock.speed]
+        self.clock.speed
     }
 
     /// The index of the displayed view in [`VIEWS`](crate::tui::view::VIEWS).

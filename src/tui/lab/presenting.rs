@@ -9,8 +9,8 @@ use crate::tui::pane::narration::Narration;
 use crate::tui::pane::slide::SlideView;
 use serde::Serialize;
 
-/// Index of the speed at which a presentation plays until the user chooses one.
-const SPEED: usize = 3;
+/// The speed at which a presentation plays until the user chooses one, in thousandths of real time.
+const SPEED: u32 = 3_000;
 
 /// What a graphical front end shows below the diagram while it presents.
 #[derive(Serialize)]

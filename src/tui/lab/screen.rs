@@ -7,7 +7,7 @@ use crate::tui::keymap::Action;
 use crate::tui::layout::{self, Content, Layout, Needs, Rows};
 use crate::tui::pane::header::{Header, banner::Banner};
 use crate::tui::pane::slide::SlideView;
-use crate::tui::pane::{captions, console, editor, timeline};
+use crate::tui::pane::{captions, console, editor, story, timeline};
 use crate::tui::table::{below, indented};
 use crate::tui::text::wrap_line;
 use crate::tui::theme::StyleRole;
@@ -41,7 +41,7 @@ impl Lab {
         let banner = || Banner {
             labels: self.labels,
             assessments: self.view_context().assessments(),
-            is_crowded: self.lesson.is_some(),
+            is_crowded: self.lesson.is_some() || self.tells_stories(),
             is_presented: self.narration.is_presentation(),
             hides_cause: self.hides_cause(),
             sides: self.views.side_assessments(),
@@ -53,6 +53,10 @@ impl Lab {
             filter: self.view_context().filter.map(|filter| filter.text.as_str()),
             banner: (!self.is_restricted()).then(banner),
         }
+    }
+
+    fn story_rows(&self, screen: Rect) -> u16 {
+        if self.tells_stories() { story::rows(screen) } else { 0 }
     }
 
     /// Whether a long help text covers the lesson. Its other output stays in the console, below the instruction.
@@ -94,7 +98,7 @@ impl Lab {
         // On a small terminal, two runs and their metrics need the rows of the idle prompt.
         let is_crowded = self.views.shows_rerun() && self.focus == Focus::View && screen.height < layout::TALL_HEIGHT;
         let needs = Needs {
-            header: self.header().rows(screen),
+            header: self.header().rows(screen) + self.story_rows(screen),
             content,
             console,
             view: self.view_rows(screen),
@@ -115,7 +119,8 @@ impl Lab {
             // Each swarm gets an outline with its own services.
             None
         } else {
-            layout::usual_view_rows(screen, self.header().rows(screen))
+            // The hosts may use the row that the prompt gives to the lane of live traffic.
+            layout::usual_view_rows(screen, self.header().rows(screen) + self.story_rows(screen).saturating_sub(1))
         }
     }
 
@@ -172,7 +177,7 @@ impl Lab {
             draw_too_small(&mut canvas, screen);
             return canvas.drawn();
         };
-        self.header().draw(&mut canvas, layout.header);
+        self.draw_header(&mut canvas, screen, layout.header);
         match &self.editor {
             Some(open) => self.draw_editor(
                 open,
@@ -187,6 +192,20 @@ impl Lab {
             popup.draw(&self.popup_context(), &mut canvas, screen);
         }
         canvas.drawn()
+    }
+
+    fn draw_header(&self, canvas: &mut Canvas<'_>, screen: Rect, area: Rect) {
+        let caption = self.story_caption();
+        let mut rows = self.story_rows(self.footer.above_warning(canvas.locale, screen));
+        if screen.height < layout::TALL_HEIGHT && caption.as_ref().is_none_or(|caption| caption.button.is_none()) {
+            // Until a story begins, the banner keeps the row of its cause.
+            rows = rows.min(story::INTRO_ROWS);
+        }
+        let height = area.height - rows;
+        self.header().draw(canvas, Rect { height, ..area });
+        if let Some(caption) = caption {
+            story::draw(&caption, canvas, below(area, height));
+        }
     }
 
     /// Draws the editor over everything below the header, except a lesson that fits beside it.

@@ -2,10 +2,12 @@
 
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
-use crate::scenario::first_minute::{self, Suggestion};
-use crate::session::JournalItem;
+use crate::scenario::first_minute::{self, Caption, Suggestion};
 use crate::tui::lab::queue::Origin;
 use crate::tui::lab::{Lab, TerminalAction};
+
+/// The speed at which the three stories and their repairs fit in a minute, in thousandths of real time.
+const FIRST_MINUTE_SPEED: u32 = 2_000;
 
 impl Lab {
     pub(in crate::tui) fn switch_traffic(&mut self) -> TerminalAction {
@@ -25,20 +27,30 @@ impl Lab {
             self.enter(&switch.command);
         }
         self.pass(Duration::from_secs(3));
-        self.console.suggests_faults = true;
+        self.resume_first_minute();
         self.reprint_journal();
         let commands = first_minute::suggestions().map(|suggestion| format!("  {}", suggestion.command));
         self.console
             .print(&self.labels.render(&t!(first_minute_greeting, commands = Text::join(commands, "\n")).line()));
     }
 
-    /// Suggests what to break again, if a reopened lab began with [`Self::start_first_minute`].
-    pub(crate) fn resume_first_minute(&mut self) {
-        let first = self.timeline.journal().find_map(|(_, item)| match item {
-            JournalItem::Typed(_, line) => Some(line.as_str()),
-            JournalItem::Printed(_) => None,
-        });
-        self.console.suggests_faults = first == Some(first_minute::CREATE);
+    /// Suggests what to break and captions it, if the lab began with [`Self::start_first_minute`].
+    pub(super) fn resume_first_minute(&mut self) {
+        if first_minute::has_begun(self.timeline.present()) {
+            self.console.suggests_faults = true;
+            self.clock.speed = FIRST_MINUTE_SPEED;
+        }
+    }
+
+    /// Whether the lab has a place for [`Self::story_caption`]. A comparison shows two runs, and a scenario has its own
+    /// captions.
+    pub(in crate::tui) fn tells_stories(&self) -> bool {
+        self.console.suggests_faults && !self.views.shows_rerun() && !self.narration.is_on() && !self.is_restricted()
+    }
+
+    /// What the latest Break or Repair has led to at the viewed time.
+    pub(in crate::tui) fn story_caption(&self) -> Option<Caption> {
+        if self.tells_stories() { Caption::of(self.timeline.session()) } else { None }
     }
 
     /// What to break, if the lab began with [`Self::start_first_minute`].

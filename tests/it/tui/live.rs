@@ -137,11 +137,11 @@ fn each_suggestion_of_the_first_minute_breaks_something_that_its_repair_restores
         ui.enter(command);
         ui.watch(25);
         let session = ui.replay();
-        assert!(session.world().requests().failed > 0 || ui.screen().contains("uorum lost"), "{command}");
+        assert!(session.world().requests().failed > 0 || ui.screen().contains("no quorum"), "{command}");
         ui.enter(repair);
         ui.watch(60);
         assert_eq!(ui.failure_percent(), 0, "{repair}");
-        assert!(!ui.screen().contains("uorum lost"), "{repair}");
+        assert!(!ui.screen().contains("no quorum"), "{repair}");
     }
 }
 

@@ -4,6 +4,7 @@ mod classroom;
 mod detours;
 mod editor;
 mod experiments;
+mod first_minute;
 mod lesson_panel;
 mod lesson_screens;
 mod line_editor;

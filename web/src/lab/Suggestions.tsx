@@ -1,9 +1,10 @@
-// Three things to break, beside the swarm that opens under traffic.
+// Three things to break, and the caption of the latest, beside the swarm that opens under traffic.
 
 import { Sign } from "../diagram/glyphs";
 import { t } from "../messages";
 import { Command } from "../ui/Command";
 import type { Lab } from "./lab";
+import "./story.css";
 
 interface Props {
   lab: Lab;
@@ -38,7 +39,10 @@ export function Suggestions({ lab }: { lab: Lab }) {
           <Suggestion lab={lab} kind="repair" run={repair} />
         </div>
       ))}
-      <p>{t("diagram_click")}</p>
+      <div class="story" data-button={picture.caption?.button}>
+        <div class="story-caption">{picture.caption?.text}</div>
+        {!picture.caption?.button && <p class="story-hint">{t("diagram_click")}</p>}
+      </div>
     </section>
   );
 }

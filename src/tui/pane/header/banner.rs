@@ -81,7 +81,7 @@ pub(in crate::tui) fn swarm_count(labels: &Messages, assessments: &[Assessment])
 pub(in crate::tui) struct Banner {
     pub labels: &'static Messages,
     pub assessments: Arc<[Assessment]>,
-    /// A lesson needs the rows of a short screen.
+    /// A lesson or the caption of a story needs the rows of a short screen.
     pub is_crowded: bool,
     /// The captions of a presentation give the causes.
     pub is_presented: bool,
