@@ -35,7 +35,7 @@ diagram_link_up = Восстановить канал
 diagram_link_reset = Вернуть обычные настройки каналов
 
 diagram_isolate = Изолировать хост от сети
-diagram_block_overlay = Закрыть порт overlay-сети
+diagram_block_overlay = Закрыть порт оверлейной сети
 diagram_crash_container = Аварийно завершить контейнер с кодом 1
 diagram_fail_health_check = Вызвать сбой проверки работоспособности
 diagram_link_take_down = Отключить канал
@@ -45,7 +45,7 @@ diagram_link_take_down = Отключить канал
 menu_drain = Освободить узел от задач
 menu_activate = Разрешить задачи на узле
 menu_tasks = Показать задачи
-menu_logs = Показать логи
+menu_logs = Показать журналы
 menu_scale_up = Добавить реплику
 menu_scale_down = Убрать реплику
 menu_restart = Заменить все задачи

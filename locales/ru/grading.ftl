@@ -63,7 +63,7 @@ grade_only_skipped = только пропущенные файлы
 grade_roster_columns = Студентов: { $count }. Столбцы для сопоставления: { $columns }.
 grade_roster_list = Студентов: { $count }. Заголовок не найден, поэтому каждая строка считается идентификатором.
 grade_other_id = { $path }: засчитано студенту { $student }, но записано с идентификатором { $owner }.
-grade_other_worksheet = { $path }: номера участника нет в списке группы. Возможно, это ведомость другого задания.
+grade_other_worksheet = { $path }: номера участника нет в списке группы. Возможно, это ведомость другой работы.
 grade_export_no_header = Для --gradebook нужна таблица с заголовком. Для списка идентификаторов используйте --students.
 grade_export_choose_column = Выберите один столбец для оценок с помощью --column: { $columns }.
 grade_export_ambiguous_maximum = строка { $line }: в { $found } может быть разделитель тысяч. Укажите максимальную оценку с двумя знаками после запятой.
@@ -82,10 +82,10 @@ grade_export_other_file = { $student }: ещё один файл отклонё�
 grade_export_locked = { $student }: оценка заблокирована, поэтому значение { $grade } не записано.
 grade_export_kept = { $student }: оставлено { $old } вместо { $grade }. Чтобы заменить оценку, очистите ячейку в списке группы.
 grade_export_total = Записано оценок: { $count }.
-grade_unaided = Заданий решено самостоятельно
+grade_unaided = Самостоятельных работ без помощи
 grade_unaided_short = самостоятельно { $unaided }/{ $total }
-grade_export_unaided = Учитываются только задания, решённые самостоятельно, по одному баллу за каждое.
-grade_export_no_challenges = в работе нет заданий
+grade_export_unaided = Учитываются только самостоятельные работы, решённые без помощи, по одному баллу за каждую.
+grade_export_no_challenges = самостоятельных работ нет
 
 ## Trials
 

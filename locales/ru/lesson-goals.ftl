@@ -65,13 +65,13 @@ lesson_trial_error = Команда завершилась с ошибкой: { 
 lesson_trial_replicas = Работающих реплик `{ $name }` в конце: { $count } из { $earlier }.
 lesson_trial_unnoticed = `docker service ls` показывал больше: его счётчик отстаёт.
 lesson_trial_not_replaced = Политика перезапуска не разрешает заменить задачи.
-lesson_trial_task_unhealthy = { $names } (complete): остановка из-за health check, выход с кодом 0.
+lesson_trial_task_unhealthy = { $names } (complete): остановка из-за проверки работоспособности, выход с кодом 0.
 lesson_trial_undeployed = { $rolled_back ->
-    [true] Swarm откатил `{ $name }`, поэтому испытания проверяли прежнюю спецификацию, а не описанную в файле.
-   *[false] Swarm приостановил обновление `{ $name }`, поэтому испытания проверяли смесь прежней спецификации и описанной в файле.
+    [true] Swarm откатил `{ $name }`, поэтому испытания проверяли прежнее описание сервиса, а не новое из файла.
+   *[false] Swarm приостановил обновление `{ $name }`, поэтому испытания проверяли смесь прежнего описания сервиса и нового из файла.
 }
 lesson_trial_undeployed_error = Обновление не удалось: { $error }.
-lesson_trial_check_output = Вывод непройденного health check `{ $name }`: { $output }
+lesson_trial_check_output = Вывод непройденной проверки работоспособности `{ $name }`: { $output }
 lesson_trial_task_exited = { $names } (complete): выход с кодом 0.
 lesson_trial_task_error = { $names } ({ $state }): { $error }.
 lesson_trial_other_data = Задача { $name } запустилась на { $node } с другими данными.
@@ -85,7 +85,7 @@ lesson_trial_none = Непройденных испытаний сейчас н�
 lesson_trial_choose = Введите `trial` и номер непройденного испытания: { $numbers }.
 lesson_trial_no_copy = У испытания { $number } нет завершённой копии.
 travel_in_excerpt = { $at }: просмотр копии, работавшей с { $start } до { $end }
-lesson_rolled_back = Последнее обновление { $name } откатилось к прежней спецификации с образом { $image }. Так действует `failure_action: rollback`, если новая задача завершается или не проходит health check.
+lesson_rolled_back = Последнее обновление { $name } откатилось к прежнему описанию с образом { $image }. Так действует `failure_action: rollback`, если новая задача завершается или не проходит проверку работоспособности.
 lesson_solution_withheld = Решение к этому заданию не прилагается.
 lesson_no_more_help = Подсказок больше нет.
 lesson_trial_unfinished = Одну из проверок не удалось завершить: она шла слишком долго

@@ -20,7 +20,11 @@ policy_label_changed = { $first }, с { $since } — { $current }
 live_no_port = Для трафика нужен сервис с опубликованным TCP-портом, например `-p 8080:80`.
 live_keys_help = вызвать сбой / трафик
 live_key_traffic = вкл./выкл. трафик
-live_lane_failed = сбои { $percent }%
+# At most 10 characters.
+live_lane_failed = { $percent ->
+    [100] ошиб. 100%
+   *[other] ошибки { $percent }%
+}
 slide_title = { $number } из { $total }
 slide_preview = На этом шаге: { $sentence }
 slide_start = Презентация

@@ -17,7 +17,7 @@ help_load_details =
     backoff=ВРЕМЯ     наибольшая пауза перед повтором; каждый раз удваивается
     Запросы расходуют CPU, только если у образа задан ключ `cpu`: см. `swarmlab docs load`.
 load_limit_without_keys = параметр `{ $setting }` ни на что не влияет, если у образа нет ключа `cpu` или `cpu_idle`
-load_stats_assumed = `docker stats` показывает потребление CPU и памяти по ключам образа; ввод-вывод и процессы не учитываются
+load_stats_assumed = `docker stats` показывает потребление CPU и памяти, заданное в описании образа; ввод-вывод и процессы не учитываются
 load_chart_title = Задержка p99 (пик { $peak }, столбец: { $step }, красный: ошибки)
 load_column_reserved = Резерв CPU
 load_column_used = Занято CPU

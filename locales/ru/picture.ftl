@@ -11,7 +11,7 @@ picture_finding = Найденная проблема: { $text }
 
 picture_exit = код { $code }
 picture_out_of_memory = нехватка памяти
-picture_unhealthy = сбой healthcheck
+picture_unhealthy = сбой проверки
 picture_image_not_found = образ не найден
 picture_pull_failed = образ не загружен
 picture_failed_times = { $reason }, { $count } { $count ->

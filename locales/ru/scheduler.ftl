@@ -15,7 +15,7 @@ scheduler_scored_at = { $task }: { $policy }, момент { $time }
 scheduler_scored_now = { $task }: всё ещё Pending
 scheduler_tasks_title = Задач: { $count }, Pending: { $pending }
 scheduler_no_tasks = Задач нет. Создайте сервис с --reserve-cpu или --reserve-memory.
-scheduler_metrics_title = Метрики запуска
+scheduler_metrics_title = Метрики на текущий момент
 scheduler_metric_details = Значение получено для одного seed, от начала запуска до показанного момента. Метрики описаны в `swarmlab docs comparisons`, а `swarmlab compare` проверяет, не случайна ли разница.
 scheduler_picker_title = Политика прогона { $side } (Tab: выбрать для { $other })
 scheduler_picker_score = Своя оценка на CEL: `policy ИМЯ = ОЦЕНКА` или ФАЙЛ.cel, выбирается наибольшая. Поля перечислены в `help policy`. Через `;` можно добавить `rebalance`.
@@ -61,7 +61,7 @@ score_by_rebalancer = Выбран при перебалансировке
 
 question_group = Вопросы
 question_about = Каждый вопрос показывает один прогон: планировщик Docker Swarm (A) рядом со стратегией, которой в Swarm нет (B). Клавиша { $key } повторяет его с { $count } значениями seed и даёт доверительные интервалы.
-question_keys = Enter: пуск  Esc: назад  q: выход
+question_keys = Enter: открыть  Esc: назад  q: выход
 question_hint_close = закрыть
 question_packing = Распределять или упаковывать: сколько стоит отказ узла?
 question_packing_setting = Клиенты обращаются к 4 репликам web. В 12s узел с web.1 теряет питание.

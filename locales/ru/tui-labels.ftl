@@ -87,7 +87,7 @@ ui_saved = Сохранён файл { $file }
 ## Start menu
 
 ui_menu_title = swarmlab
-ui_menu_keys = Стрелки: выбор  Enter: пуск  q: выход
+ui_menu_keys = Стрелки: выбор  Enter: открыть  q: выход
 ui_menu_swarm = Кластер: 3 менеджера и 3 рабочих узла
 ui_menu_hosts = 5 хостов Docker без кластера
 ui_menu_last_session = Продолжить последний сеанс

@@ -63,12 +63,12 @@ cause_update_replaces = В { $time } изменился шаблон задач 
 cause_job_concurrency = Задание { $service } не завершено. Сейчас выполняется задач: { $running } (--replicas { $total }, --max-concurrent { $max_concurrent }).
 cause_replica_count = { $is_global ->
     [true] У { $service } по одной задаче на каждом подходящем узле, всего { $desired } (--mode global).
-   *[false] У { $service } столько реплик, сколько задано в спецификации (--replicas { $desired }).
+   *[false] У { $service } столько реплик, сколько задано в описании (--replicas { $desired }).
 }
 cause_placed_by = { $service } размещается с `{ $flags }`; других ограничений, предпочтений и лимита на узел нет.
 cause_placed_freely = У { $service } нет ограничений размещения, предпочтений и лимита на узел, поэтому подходит любой активный узел со свободными ресурсами, независимо от роли и меток.
 cause_port_published = Порт { $port } отвечает, потому что { $service } публикует его { $ingress ->
-    [true] через routing mesh, то есть на каждом узле
+    [true] через сеть маршрутизации, то есть на каждом узле
    *[false] в режиме host, на каждом узле с задачей
 }.
 why_no_failed_request = на этой копии пока не было неудачных запросов; чтобы отправить запрос и проследить его путь, выполните `open URL; why request`
@@ -85,12 +85,12 @@ cause_request_delay = { $service } отвечает на каждый запро
 evidence_count_lags = Так считают менеджеры. На самом деле работает контейнеров: { $count }
 evidence_role_changed = Состав менеджеров последний раз изменён в { $time } командой `{ $command }`
 cause_alias_removed = Имя { $name } было псевдонимом { $service }, пока обновление его не убрало.
-next_obeyed_spec = Swarm лишь выполнил спецификацию сервиса. Посмотреть её:
+next_obeyed_spec = Swarm лишь выполнил описание сервиса. Посмотреть его:
 next_cpu_use = Это время задаёт ключ образа `cpu`. Посмотреть загрузку CPU:
 next_image_times = Это свойство образа, а не настройка Swarm. Посмотреть задачи, между которыми делятся запросы:
 cause_node_changed = Последним менялся узел { $node }: в { $time }, командой `{ $command }`.
-cause_spec_changed = Спецификация { $service } последний раз менялась в { $time }{ $settings }.
-cause_spec_as_created = Спецификация { $service } не менялась с момента создания.
+cause_spec_changed = Описание { $service } последний раз менялось в { $time }{ $settings }.
+cause_spec_as_created = Описание { $service } не менялось с момента создания.
 cause_name_resolves = { $client } разрешает имя { $name }, потому что у него общая с { $service } сеть { $network }. { $is_vip ->
     [true] В ответе один виртуальный IP (--endpoint-mode vip).
    *[false] В ответе адрес каждой работающей задачи (имя с `tasks.` или --endpoint-mode dnsrr).
@@ -98,7 +98,7 @@ cause_name_resolves = { $client } разрешает имя { $name }, пото�
 cause_request_to_failed = Запрос к { $service } не прошёл.
 cause_stop_too_slow = Для остановки { $service } нужно { $needed }, поэтому через отведённые { $grace } задача была принудительно завершена с кодом 137.
 next_longer_grace = Задайте --stop-grace-period больше этого времени.
-cause_exit_with_lines = { $name } завершается с кодом { $code } через { $duration }. В логе: { $lines }
+cause_exit_with_lines = { $name } завершается с кодом { $code } через { $duration }. В журнале: { $lines }
 why_demoted_member = Роль { $node } понижена, но в Raft остался его участник: он учитывается в кворуме, а голосовать не может. Так бывает, если узел перезапустился во время понижения.
 next_demote_again = Участника удаляет только понижение роли. Повысьте узел, снова понизьте и перезапустите его демон:
 next_do_not_move = Не перераспределяйте задачи через --force: { $service } хранит данные на узлах, и переехавшая задача начнёт без них.
@@ -132,10 +132,10 @@ next_move_before_drain = Держите реплики на разных узл�
 
 cause_failed_after_monitor = Отката не было: период наблюдения ({ $monitor }) закончился раньше, чем задача отказала.
 evidence_after_monitor = Последнее обновление завершилось: его задачи пережили период наблюдения { $monitor }. Его отменяет `docker service rollback`.
-cause_rollback_to_failed = Swarm хранит только одну прежнюю спецификацию, поэтому откат вернул другое неудачное обновление.
-cause_update_skipped = На { $node } сервис { $service } работает со старой спецификацией: обновление глобального сервиса пропускает узлы в режиме Pause.
+cause_rollback_to_failed = Swarm хранит только одно прежнее описание, поэтому откат вернул другое неудачное обновление.
+cause_update_skipped = На { $node } сервис { $service } работает со старым описанием: обновление глобального сервиса пропускает узлы в режиме Pause.
 cause_deploy_reset_scale = `docker stack deploy` изменил число реплик { $service } с { $scaled } на { $replicas }: `replicas` в файле стека при каждом развёртывании отменяет `docker service scale`.
-cause_deploy_undid_update = `docker stack deploy` отменил изменения, внесённые в { $service } через `docker service update`: развёртывание заменяет спецификацию той, что в файле стека.
+cause_deploy_undid_update = `docker stack deploy` отменил изменения, внесённые в { $service } через `docker service update`: развёртывание заменяет описание тем, что в файле стека.
 next_change_stack_file = Внесите изменение в файл стека и разверните его снова.
 next_inside_container = Docker выполнил команду. Ошибку выдала программа внутри контейнера.
 
@@ -145,14 +145,14 @@ cause_gossip_lags = { $node } и { $other } знают о разных зада�
 cause_no_session = { $node } ещё числится Ready, но сеанса с менеджером у него нет, и он подключается заново.
 cause_changing_role = Повышение или понижение { $node } ещё не вступило в силу.
 cause_cannot_promote = { $node } не может стать менеджером: лидеру не удаётся к нему подключиться.
-cause_left_raft = { $node } покинул swarm и уже не участник Raft, поэтому на кворум не влияет. Осталась только запись в `docker node ls`.
+cause_left_raft = { $node } покинул кластер и уже не участник Raft, поэтому на кворум не влияет. Осталась только запись в `docker node ls`.
 evidence_leaving_deletes = { $node } — менеджер того кластера. Если выйдет последний менеджер, его сервисы, секреты и конфигурации будут удалены.
 cause_split_swarm = После --force-new-cluster кластер разделился: у { $node } и { $leader } разные лидеры, и каждая сторона запускает свою копию сервисов.
 next_choose_swarm = Выберите, какую сторону оставить. Менеджеры другой должны выйти и присоединиться к ней; их изменения пропадут.
-next_demote_and_rejoin = Сначала понизьте узел, чтобы он не учитывался в кворуме. Затем выйдите из swarm на этом хосте и присоединитесь снова.
-next_keep_manager_state = Не выходите из swarm: копия состояния на этом менеджере будет удалена. Переведите часы на время до истечения срока, перезапустите демон и дайте ему обновить сертификат.
-next_managers_first = Сначала восстановите менеджеры: без них узел не сможет присоединиться снова.
-next_restore_managers = Верните менеджеры или восстановите /var/lib/docker/swarm из резервной копии.
+next_demote_and_rejoin = Сначала понизьте узел, чтобы он не учитывался в кворуме. Затем выйдите из кластера на этом хосте и присоединитесь снова.
+next_keep_manager_state = Не выходите из кластера: копия состояния на этом менеджере будет удалена. Переведите часы на время до истечения срока, перезапустите демон и дайте ему обновить сертификат.
+next_managers_first = Сначала восстановите менеджеров: без них узел не сможет присоединиться снова.
+next_restore_managers = Верните менеджеров или восстановите /var/lib/docker/swarm из резервной копии.
 
 ## Plugins, slow starts, sudo and overload
 

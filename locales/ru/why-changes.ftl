@@ -30,8 +30,8 @@ cause_under_way = Идёт { $rollback ->
    *[false] обновление
 } { $service }.
 cause_replacing_pending = { $is_pending ->
-    [true] Каждую задачу прежней спецификации в состоянии Pending Swarm ждёт до минуты.
-   *[false] Неисправная задача прежней спецификации ещё не заменена.
+    [true] Каждую задачу с прежним описанием в состоянии Pending Swarm ждёт до минуты.
+   *[false] Неисправная задача с прежним описанием ещё не заменена.
 }
 cause_stop_outlasts_wait = Swarm ждёт старую задачу только минуту, поэтому замена уже работает рядом с ней.
 cause_file_removed = { $name } не запускается, потому что объект { $kind } { $file } удалён. У нового объекта с тем же именем будет другой ID.
@@ -43,9 +43,9 @@ evidence_change = Изменение внесено в момент { $time } к
 evidence_downgrade = Новый образ уже открывал данные { $service }, и прежний может их не прочитать. Перед откатом сделайте резервную копию.
 cause_image_port_closed = Запросы идут на порт контейнера { $port } в { $name }, а { $image } слушает { $ports }.
 cause_port_unpublished = { $service } больше не публикует порт { $port }.
-next_rollback = Откатите сервис к предыдущей спецификации:
+next_rollback = Откатите сервис к предыдущему описанию:
 next_correct_stack_file = Исправьте и файл стека, иначе следующее развёртывание повторит изменение.
-next_await_replacement = У этой задачи прежняя спецификация. Проверьте, что Swarm её заменяет:
+next_await_replacement = У этой задачи прежнее описание. Проверьте, что Swarm её заменяет:
 answer_alternative = Если изменение нужно сохранить:
 
 ## Nodes
@@ -61,7 +61,7 @@ cause_evicted_as_down = Swarm снял задачи с { $node } в момент
    *[false] пропустил heartbeat-сообщения и был
 } помечен как Down.
 next_longer_heartbeat = Чтобы задачи переживали короткие сбои сети, увеличьте период командой `docker swarm update --dispatcher-heartbeat`. Тогда и отказ узла Swarm заметит позже. Список задач:
-evidence_heartbeat_period = В swarm задано --dispatcher-heartbeat { $period }
+evidence_heartbeat_period = В кластере задано --dispatcher-heartbeat { $period }
 cause_managers_off = { $nodes } выключены.
 cause_hosts_off = Хосты { $nodes } выключены.
 answer_same_on_hosts = То же относится к { $nodes }.
@@ -80,5 +80,5 @@ next_declare_port = Если настоящий образ слушает пор
 next_may_be_private = Возможно, так и задумано. Клиенты из сетей сервиса обращаются к нему по имени, без опубликованного порта.
 next_check_image = Проверьте, тот ли это образ. Порт хранилища данных обычно не публикуют.
 answer_also_applies = Такое же замечание относится к { $services }.
-lesson_why_withheld = В задании и перед ним `why` не подсказывает, как всё исправить.
+lesson_why_withheld = В самостоятельной работе и перед ней `why` не подсказывает, как всё исправить.
 cause_guess_not_published = Порт { $port } не опубликован. swarmlab не знает образ { $service } и лишь предполагает, что он слушает этот порт.

@@ -7,7 +7,7 @@ why_port_never_published = Порт { $port } не опубликован ни �
 why_port_service_removed = Порт { $port } публиковал сервис { $service }, которого больше нет:
 why_port_unpublished = Сервис { $service } больше не публикует порт { $port }:
 why_port_scaled_to_zero = Порт { $port } опубликован сервисом { $service }, у которого задано 0 реплик:
-why_port_host_mode = Сервис { $service } публикует порт { $port } с mode=host, в обход routing mesh, а на { $node } его задач нет.
+why_port_host_mode = Сервис { $service } публикует порт { $port } с mode=host, в обход сети маршрутизации, а на { $node } его задач нет.
 why_port_no_tasks = Порт { $port } опубликован сервисом { $service }, у которого нет работающих задач. Подробнее: `why { $service }`.
 why_cause_heading = Причина:
 
@@ -72,8 +72,8 @@ why_hop_no_host = Хоста с адресом { $address } нет
 why_hop_host_off = Хост выключен
 why_firewall_blocks = порт { $port } закрыт межсетевым экраном
 why_hop_port_dropped = Пакет на порт { $port } потерян: { $reason }
-why_hop_ipv6 = Routing mesh обслуживает порт { $port } сервиса { $service } только по IPv4; по IPv6 dockerd принимает соединение, но не отвечает
-why_hop_published = Порт { $port } опубликован сервисом { $service }; пакет передан в routing mesh (ingress)
+why_hop_ipv6 = Сеть маршрутизации обслуживает порт { $port } сервиса { $service } только по IPv4; по IPv6 dockerd принимает соединение, но не отвечает
+why_hop_published = Порт { $port } опубликован сервисом { $service }; пакет передан в сеть маршрутизации (ingress)
 why_closing_drops = пакет потерян
 why_closing_resets = соединение сброшено
 why_hop_port_closing = Порт { $port } закрывается, так как остановлен его последний бэкенд: { $effect }
@@ -81,7 +81,7 @@ why_hop_bridge_isolated = Пакет отброшен: bridge-сеть { $networ
 why_hop_bridge_gateway = { $address } — адрес шлюза хоста в сети { $network }
 why_hop_no_container = В сети { $network } нет контейнера с адресом { $address }
 why_hop_icc_disabled = Пакет отброшен: в { $network } запрещён обмен между контейнерами
-why_hop_ingress_entry = Пакет вошёл в routing mesh через опубликованный порт { $port }
+why_hop_ingress_entry = Пакет вошёл в сеть маршрутизации через опубликованный порт { $port }
 why_hop_ingress_only = Это адрес ingress sandbox; он обслуживает только опубликованные порты
 why_hop_host_port = Порт хоста { $port } направлен напрямую в { $task }
 why_hop_host_listener = { $program } принимает соединение на порту { $port }. Затем лаборатория закрывает его: моделируется только установка соединения

@@ -2,10 +2,10 @@
 
 ## The parts of an answer
 
-answer_evidence = Подтверждение:
+answer_evidence = Факты:
 answer_next = Что дальше:
 answer_example = Например: `{ $command }`
-answer_see_log = Чтобы увидеть лог:
+answer_see_log = Чтобы увидеть журнал:
 answer_see_tasks = Чтобы увидеть задачи и их ошибки:
 answer_see_probes = Чтобы увидеть последние результаты проверки:
 answer_see_settings = Чтобы увидеть текущие настройки:
@@ -38,7 +38,7 @@ cause_task_on_node = { $task } находится на узле { $node }.
 cause_task_not_running_yet = Задача { $task } ещё не запущена.
 cause_not_restarted = { $task } не перезапускается: { $reason }.
 cause_finished_not_restarted = Задача { $task } завершилась с кодом 0 и не перезапускается: { $reason }.
-cause_awaiting_health = Задача { $task } запущена, но остаётся в Starting, пока не пройдёт health check (интервал: { $interval }). До этого у неё нет ни трафика, ни DNS-записи.
+cause_awaiting_health = Задача { $task } запущена, но остаётся в Starting, пока не пройдёт проверка работоспособности (интервал: { $interval }). До этого у неё нет ни трафика, ни DNS-записи.
 cause_update_paused_by = Обновление приостановлено из-за сбоя новой задачи.
 cause_rollback_paused_by = Откат приостановлен из-за сбоя задачи.
 cause_update_waits = Обновление зависло.
@@ -97,17 +97,17 @@ next_numeric_user = Укажите числовой UID или добавьте 
 
 cause_out_of_memory = OOM killer завершает { $name } (код 137): ему не хватает лимита памяти в { $limit } МиБ.
 cause_host_out_of_memory = OOM killer завершает { $name } (код 137): на узле { $node } закончилась память ({ $total } МиБ). Планировщик учитывает резервирования, а не фактическое потребление.
-cause_health_no_program = Health check { $name } вызывает { $program }, а такой программы нет в образе, поэтому Swarm останавливает задачи как unhealthy.
-cause_health_timeout = Health check { $name } не укладывается в тайм-аут { $timeout }, поэтому Swarm останавливает задачи как unhealthy.
-cause_health_too_early = { $name } запускается за { $needed }, но health check сдаётся раньше, и Swarm останавливает задачи как unhealthy. Start period слишком короткий.
-cause_health_wrong_port = Health check { $name } подключается к порту { $port }, а в контейнере сервер слушает { $ports }, поэтому Swarm останавливает задачи как unhealthy.
-cause_unhealthy_without_callee = Swarm остановил задачу { $name }: health check не проходил, пока не работал нужный ей сервис { $callee }.
-cause_unhealthy_output = Swarm останавливает задачи { $name }, потому что не проходит health check: { $output }
-cause_unhealthy = Swarm останавливает задачи { $name } как unhealthy: health check раз за разом не проходит (попыток: { $count }).
+cause_health_no_program = Проверка работоспособности { $name } вызывает { $program }, а такой программы нет в образе, поэтому Swarm останавливает задачи как unhealthy.
+cause_health_timeout = Проверка работоспособности { $name } не укладывается в тайм-аут { $timeout }, поэтому Swarm останавливает задачи как unhealthy.
+cause_health_too_early = { $name } запускается за { $needed }, но проверка работоспособности сдаётся раньше, и Swarm останавливает задачи как unhealthy. Start period слишком короткий.
+cause_health_wrong_port = Проверка работоспособности { $name } подключается к порту { $port }, а в контейнере сервер слушает { $ports }, поэтому Swarm останавливает задачи как unhealthy.
+cause_unhealthy_without_callee = Swarm остановил задачу { $name }: проверка работоспособности не проходила, пока не работал нужный ей сервис { $callee }.
+cause_unhealthy_output = Swarm останавливает задачи { $name }, потому что не проходит проверка работоспособности: { $output }
+cause_unhealthy = Swarm останавливает задачи { $name } как unhealthy: проверка работоспособности раз за разом не проходит (попыток: { $count }).
 next_secret_owner = Задайте `uid` или `mode` там, где сервис подключает секрет или конфигурацию.
 next_probe_localhost = Пусть проверка подключается к 127.0.0.1.
 cause_secret_unreadable = { $name } работает от { $user } и не может прочитать { $path }: файл смонтирован с режимом { $mode } и владельцем { $owner }.
-cause_health_own_name = Health check { $name } обращается к собственному имени { $own }, а оно разрешается только после появления здоровой задачи. Такую проверку не пройти.
+cause_health_own_name = Проверка работоспособности { $name } обращается к собственному имени { $own }, а оно разрешается только после появления здоровой задачи. Такую проверку не пройти.
 cause_variable_missing = { $name } завершается при запуске: образу нужна переменная { $variable }, а она не задана.
 cause_variable_empty = { $name } завершается при запуске: образу нужна переменная { $variable }, а она пуста.
 cause_needs_variable = { $name } завершается, потому что { $variable } пуста.
@@ -121,11 +121,11 @@ cause_finishes_and_restarts = { $name } постоянно перезапуск�
 cause_read_only = { $name } завершается при записи в файловую систему, доступную только для чтения: { $line }
 cause_permission_denied = { $name } завершается: процессу, запущенному от { $user }, не хватает прав: { $line }
 cause_peer_not_ready = { $name } завершается, не сумев подключиться к другому серверу: { $line }
-cause_exit_with_log = { $name } завершается с кодом { $code } через { $duration }. Последняя строка лога: { $line }
-cause_exit = Главный процесс { $name }, `{ $command }`, завершается с кодом { $code } через { $duration }, не записав ошибку в лог.
+cause_exit_with_log = { $name } завершается с кодом { $code } через { $duration }. Последняя строка журнала: { $line }
+cause_exit = Главный процесс { $name }, `{ $command }`, завершается с кодом { $code } через { $duration }, не записав ошибку в журнал.
 evidence_exit = { $name } на { $node }: код завершения { $code } через { $duration }
-evidence_log = Последние строки лога:
-evidence_health_check = Health check:
+evidence_log = Последние строки журнала:
+evidence_health_check = Проверка работоспособности:
 evidence_health_output = Его последний вывод:
 evidence_memory_grows = Потребление памяти постоянно растёт.
 next_reserve_memory = Задайте --reserve-memory и --limit-memory по реальному потреблению или добавьте узел.
@@ -134,7 +134,7 @@ next_raise_limit = Увеличьте лимит.
 next_other_probe = Используйте программу, которая есть в образе, или установите в него эту.
 next_health_timeout = Увеличьте --health-timeout или ускорьте проверку.
 next_start_period = Увеличьте start period: сбои в это время не учитываются.
-next_probe_port = Health check выполняется внутри контейнера, поэтому укажите порт контейнера.
+next_probe_port = Проверка работоспособности выполняется внутри контейнера, поэтому укажите порт контейнера.
 next_fix_probe = Исправьте проверку или приложение.
 next_set_variable = Задайте значение или укажите путь к секрету в её варианте с _FILE.
 next_long_command = Задайте долго работающую команду или терминал (--tty).
@@ -162,7 +162,7 @@ next_build_or_correct_tag = Разверните собранный тег ли�
 next_login_and_push = Образ не отправлен в реестр. На { $node } войдите в реестр через `docker login`, затем выполните `docker push { $image }`.
 cause_no_such_image = { $name } не запускается: образа { $image } нет в реестре.
 cause_stale_digest = { $service } работает на более старом { $image }, чем в реестре. Сервис привязан к дайджесту, который был у тега при развёртывании; ни push, ни --force этого не меняют.
-cause_rebuilt = { $service } всё ещё работает на старом { $image }: пересборка локального образа не меняет спецификацию сервиса, и развёртывание не заменяет задачи.
+cause_rebuilt = { $service } всё ещё работает на старом { $image }: пересборка локального образа не меняет описание сервиса, и развёртывание не заменяет задачи.
 cause_rebuilt_not_pushed = { $service } работает на более старом { $image }, чем собранный на { $node }: новый не отправлен в реестр. Каждый узел берёт образ из реестра или свою копию.
 evidence_logged_in = Клиент на { $node } авторизован в { $registry }.
 evidence_old_image = Задача на { $node } использует не тот образ, на который сейчас указывает тег.
@@ -217,7 +217,7 @@ next_remove_constraint = Исправьте или удалите огранич
 next_replace_constraint = Исправьте ключ ограничения:
 next_add_label = Исправьте ограничение или добавьте метку узлу.
 next_raise_max_replicas = Добавьте узел, уменьшите число реплик или поднимите лимит:
-next_ingress_or_global = Опубликуйте порт через routing mesh или запустите по задаче на узел (--mode global).
+next_ingress_or_global = Опубликуйте порт через сеть маршрутизации или запустите по задаче на узел (--mode global).
 next_build_for_platform = Используйте образ, собранный для платформы узлов.
 next_install_plugin = Проверьте имя драйвера или выполните `docker plugin install` на каждом узле.
 next_unblock_queue = Освободите место для первой задачи в очереди или выберите порядок без `blocking`.
@@ -225,13 +225,13 @@ next_lower_reservation = Уменьшите резервирование, осв
 
 ## Ports
 
-cause_no_listener_unchecked = В { $name } пока никто не слушает порт { $port }. Без health check Swarm направляет трафик в задачу сразу после запуска контейнера, даже если она не готова.
+cause_no_listener_unchecked = В { $name } пока никто не слушает порт { $port }. Без проверки работоспособности Swarm направляет трафик в задачу сразу после запуска контейнера, даже если она не готова.
 cause_no_server = В { $name } никто не слушает порт { $port }, потому что команда `{ $command }` не запускает сервер.
 next_run_server = Запустите сервер на этом порту или не направляйте на него запросы.
-cause_no_listener = В { $name } никто не слушает порт { $port }, хотя health check проходит.
+cause_no_listener = В { $name } никто не слушает порт { $port }, хотя проверка работоспособности проходит.
 cause_ports_swapped = Порты { $name } перепутаны: { $published }:{ $port } ведёт на порт контейнера { $port }, а сервер слушает { $published }. Порядок такой: ОПУБЛИКОВАННЫЙ:ЦЕЛЕВОЙ.
 cause_wrong_target = { $name } направляет опубликованный порт { $published } на порт контейнера { $port }, а сервер слушает { $ports }. Целевой порт указан неверно.
-cause_published_port_inside = { $port } — опубликованный порт { $name }, он существует только на узлах. В overlay-сети подключайтесь к порту контейнера { $target }.
+cause_published_port_inside = { $port } — опубликованный порт { $name }, он существует только на узлах. В оверлейной сети подключайтесь к порту контейнера { $target }.
 cause_proxy_wrong_port = { $proxy } перенаправляет запросы на неверный порт.
 next_correct_proxy_port = В конфигурации { $proxy } замените порт бэкенда { $port } на { $ports }.
 cause_wrong_port = Запрос пришёл на порт { $port } в { $name }, а сервер слушает { $ports }.
@@ -239,12 +239,12 @@ next_listen_everywhere = Пусть сервер слушает 0.0.0.0.
 cause_loopback_only = { $name } слушает только 127.0.0.1:{ $port }, а этот адрес недоступен извне контейнера, даже через опубликованный порт.
 cause_port_without_tasks = Порт { $port } принадлежит { $service }, но у него нет запущенных задач.
 cause_port_not_healthy = Порт { $port } принадлежит { $service }, но у него нет здоровых задач.
-cause_host_mode_port = { $service } публикует порт { $port } с mode=host, минуя routing mesh. Порт открыт только там, где работает задача: на { $nodes }.
+cause_host_mode_port = { $service } публикует порт { $port } с mode=host, минуя сеть маршрутизации. Порт открыт только там, где работает задача: на { $nodes }.
 cause_published_as_udp = { $service } публикует порт { $port }, но не для TCP.
 cause_published_elsewhere = Порт { $port } не опубликован. Это порт контейнера { $service }, а опубликован он как { $published }.
 cause_not_published = { $service } слушает порт { $port }, но не публикует его, поэтому подключиться могут только контейнеры из его сетей. EXPOSE ничего не публикует.
 evidence_command = Команда:
-next_add_health_check = Добавьте health check, который проходит, только когда сервер слушает порт.
+next_add_health_check = Добавьте проверку работоспособности, которая проходит, только когда сервер слушает порт.
 next_publish_target = Направьте трафик на порт, который слушает сервер.
 next_target_or_swap = Порядок такой: ОПУБЛИКОВАННЫЙ:ЦЕЛЕВОЙ. Если имелось в виду { $port }:{ $published }, опубликуйте так. Чтобы клиенты остались на порту { $published }:
 next_use_port = Подключайтесь к порту { $ports }.
@@ -254,13 +254,13 @@ next_publish = Опубликуйте его.
 
 cause_name_without_tasks = У { $name } нет DNS-записи, пока нет запущенных задач.
 cause_name_not_healthy = У { $name } нет DNS-записи, пока нет здоровой задачи.
-cause_name_deadlock = Взаимная блокировка: { $services } ждут имён друг друга, а DNS-запись сервиса появляется только после того, как задача пройдёт health check.
-evidence_cannot_resolve = { $client } не проходит health check и не может разрешить имя { $peer }
-next_break_deadlock = Пусть один из них запускается и проходит health check без остальных, либо отключите его проверку.
+cause_name_deadlock = Взаимная блокировка: { $services } ждут имён друг друга, а DNS-запись сервиса появляется только после того, как задача пройдёт проверку работоспособности.
+evidence_cannot_resolve = { $client } не проходит проверку работоспособности и не может разрешить имя { $peer }
+next_break_deadlock = Пусть один из них запускается и проходит проверку работоспособности без остальных, либо отключите её.
 cause_name_not_gossiped = На { $node } нет DNS-записи для { $name }.
 cause_alias_elsewhere = { $name } — псевдоним { $service } только в другой сети. В сети { $network } разрешается лишь полное имя { $service }.
-cause_no_networks = У { $client } и { $service } нет общей overlay-сети, а имена разрешаются только в ней. В сети ingress нет обнаружения сервисов.
-cause_own_name_without_network = Имя сервиса разрешается только в overlay-сети, отличной от ingress, а { $service } к такой не подключён.
+cause_no_networks = У { $client } и { $service } нет общей оверлейной сети, а имена разрешаются только в ней. В сети ingress нет обнаружения сервисов.
+cause_own_name_without_network = Имя сервиса разрешается только в оверлейной сети, отличной от ingress, а { $service } к такой не подключён.
 cause_no_shared_network = У { $client } и { $service } нет общей сети. Имя разрешается только в сети, к которой подключены оба.
 cause_not_a_service_name = { $name } — это container_name или hostname сервиса { $service }, а не его имя. Другие сервисы должны подключаться к { $service }.
 cause_internal_network = { $name } подключён только к внутренним (internal) сетям, из которых нет маршрута наружу.
@@ -276,35 +276,35 @@ cause_awaits_dependency = { $name } повторяет попытки подкл
 cause_gave_up_on_dependency = { $name } завершается после неудачных попыток подключиться к { $peer }.
 cause_unknown_database = Переменная { $variable } сервиса { $service } ссылается на хост { $name }, но сервиса с таким именем нет.
 cause_needs_absent_node = Сервису { $service } нужен узел с { $constraint }, но ни один такой узел не присоединился.
-cause_registry_behind_mesh = { $node } не может обратиться к реестру { $registry } через routing mesh.
+cause_registry_behind_mesh = { $node } не может обратиться к реестру { $registry } через сеть маршрутизации.
 evidence_data_services = Сервисы в его сетях, которые хранят данные: { $services }
 evidence_application_not_run = Лаборатория не выполняет код приложения, поэтому запросы могут проходить здесь, но не в Docker.
 next_correct_host_variable = Укажите в { $variable } в качестве хоста имя нужного сервиса.
 next_init_with_address = Верните этот адрес либо создайте кластер заново: выполните на { $node } `docker swarm leave --force` (состояние кластера будет удалено) и `docker swarm init --advertise-addr { $address }`. Затем каждый рабочий узел должен выйти и присоединиться заново.
 next_use_name = Используйте имя { $name }.
-next_share_network = Подключите обоих к одной overlay-сети.
-next_attach_network = Подключите его к overlay-сети:
+next_share_network = Подключите обоих к одной оверлейной сети.
+next_attach_network = Подключите его к оверлейной сети:
 next_full_names = Используйте полные имена или уберите эти сервисы из общей сети.
 next_use_published_port = Извне сети используйте адрес узла и опубликованный порт.
 
 ## Networks
 
-cause_local_scope = { $network } — локальная сеть узла { $node }. Сервисам и контейнерам на других хостах нужна сеть уровня swarm, например overlay.
+cause_local_scope = { $network } — локальная сеть узла { $node }. Сервисам и контейнерам на других хостах нужна сеть уровня swarm, например оверлейная.
 cause_network_status = В сети { $network } ({ $subnet }) проблем не найдено. Сервисы в ней: { $services }.
 cause_not_attachable = Сеть { $network } создана без --attachable, поэтому она доступна только сервисам, но не отдельным контейнерам.
 cause_link_down = Сеть теряет все пакеты от { $from } к { $to }.
 cause_blocked_management = Межсетевой экран на { $node } блокирует TCP-порт 2377, по которому узлы связываются с менеджерами, а менеджеры — по Raft.
 cause_blocked_gossip = Межсетевой экран на { $node } блокирует порт 7946 (gossip), и узлы не узнают о задачах друг друга: ни для DNS, ни для балансировки.
-cause_blocked_vxlan = Межсетевой экран на { $node } блокирует UDP-порт 4789 (VXLAN), по которому идёт весь трафик overlay-сетей и routing mesh между узлами.
-cause_blocked_esp = Межсетевой экран на { $node } блокирует IP-протокол 50 (ESP), по которому идёт трафик шифрованных overlay-сетей.
+cause_blocked_vxlan = Межсетевой экран на { $node } блокирует UDP-порт 4789 (VXLAN), по которому идёт весь трафик оверлейных сетей и сети маршрутизации между узлами.
+cause_blocked_esp = Межсетевой экран на { $node } блокирует IP-протокол 50 (ESP), по которому идёт трафик шифрованных оверлейных сетей.
 cause_blocked_port = Межсетевой экран на { $node } блокирует порт { $port }.
 cause_mtu = MTU сети { $network } слишком велик: с VXLAN её пакеты достигают { $needed } байт, а канал от { $from } к { $to } пропускает { $mtu }. Большие пакеты молча теряются.
-cause_subnet_covers_hosts = Подсеть { $subnet } сети { $network } пересекается с сетью хостов, поэтому контейнеры направляют адреса вроде { $address } в overlay.
+cause_subnet_covers_hosts = Подсеть { $subnet } сети { $network } пересекается с сетью хостов, поэтому контейнеры направляют адреса вроде { $address } в оверлейную сеть.
 cause_subnet_exhausted = В сети { $network } закончились IP-адреса: в { $subnet } заняты все ({ $count }). По адресу нужно каждой задаче, VIP сервиса и узлу.
 cause_task_without_address = { $task } не может запуститься.
 cause_network_removed = Одна из её сетей была удалена.
-cause_no_ingress = В swarm нет сети ingress, без которой нельзя опубликовать порт в routing mesh.
-evidence_lazy_overlay = Рабочий узел показывает overlay-сеть, только пока на нём работает её контейнер.
+cause_no_ingress = В кластере нет сети ingress, без которой нельзя опубликовать порт в сети маршрутизации.
+evidence_lazy_overlay = Рабочий узел показывает оверлейную сеть, только пока на нём работает подключённый к ней контейнер.
 next_create_overlay = Создайте сеть на менеджере с `--driver overlay`.
 next_heal = Восстановите связь:
 next_open_port = Откройте его:
@@ -331,16 +331,16 @@ next_correct_router = Исправьте метки этого маршрути�
 cause_unpublished_route = Один из маршрутов { $proxy } есть только на порту { $port }, который не опубликован.
 next_publish_route = Опубликуйте порт { $port } или перенесите маршрут на опубликованный порт.
 cause_answered = Ответ дал { $server }.
-cause_source_masked = { $service } видит клиента как { $address }, потому что routing mesh подменяет адрес источника (SNAT).
+cause_source_masked = { $service } видит клиента как { $address }, потому что сеть маршрутизации подменяет адрес источника (SNAT).
 cause_stop_first_gap = Запросы к { $service } не проходили во время { $kind ->
     [rollback] отката
    *[update] обновления
 }: при порядке stop-first все реплики остановились раньше, чем запустилась новая.
 cause_own_loopback = Внутри контейнера localhost — это сам контейнер, и порт { $port } там никто не слушает. Его слушает { $service } в другом контейнере.
-cause_traffic_before_ready = Задача { $service } получила трафик раньше, чем начала слушать порт { $port }. Без health check Swarm считает задачу готовой сразу после запуска контейнера.
-cause_ipv6_localhost = localhost разрешился в IPv6-адрес ::1, а routing mesh работает только по IPv4, поэтому соединение зависает.
+cause_traffic_before_ready = Задача { $service } получила трафик раньше, чем начала слушать порт { $port }. Без проверки работоспособности Swarm считает задачу готовой сразу после запуска контейнера.
+cause_ipv6_localhost = localhost разрешился в IPv6-адрес ::1, а сеть маршрутизации работает только по IPv4, поэтому соединение зависает.
 cause_idle_timeout = Соединение простаивало дольше тайм-аута IPVS ({ $timeout }), и балансировщик за VIP сервиса забыл о нём.
-cause_overlay_address = Адрес { $address } находится в overlay-сети { $network } и доступен только подключённым к ней контейнерам.
+cause_overlay_address = Адрес { $address } находится в оверлейной сети { $network } и доступен только подключённым к ней контейнерам.
 cause_stale_address = В сети { $network } нет задачи или сервиса с адресом { $address }. Новая задача получает новый адрес, и клиент, запомнивший старый, не может подключиться.
 cause_ping_untraced = На ping до { $address } нет ответа, а его контейнера уже нет, поэтому путь проследить нельзя.
 cause_ping_recovered = На ping до { $address } не было ответа, но на небольшой пакет сейчас ответ бы пришёл.
@@ -358,7 +358,7 @@ cause_traefik_no_network = У { $proxy } и { $service } нет общей се�
 cause_traefik_no_port = Traefik пропускает { $service }: нет метки loadbalancer.server.port. В режиме Swarm он не может сам определить порт контейнера.
 cause_traefik_wrong_port = В метке Traefik у { $service } указан порт { $port }, а сервер слушает { $ports }. Traefik подключается к порту контейнера, а не к опубликованному.
 cause_traefik_network = Traefik может выбрать адрес { $service } в сети, к которой сам не подключён: в метке сети не указана общая сеть { $network }.
-next_allow_managers = Замените ограничения, которые не пускают его на менеджеры.
+next_allow_managers = Замените ограничения, которые не пускают его на узлы-менеджеры.
 next_join_again = Удалите старую запись и снова присоедините узел:
 next_constrain_to_managers = Привяжите его к менеджерам.
 next_deploy_labels = Перенесите их в deploy.labels или используйте --label вместо --container-label.
@@ -376,7 +376,7 @@ cause_locked = Менеджер { $node } заблокирован: при autol
 cause_clock_ahead = Часы { $node } спешат на { $offset }, поэтому TLS-сертификаты выглядят истёкшими или ещё не действующими.
 cause_clock_behind = Часы { $node } отстают на { $offset }, поэтому TLS-сертификаты выглядят истёкшими или ещё не действующими.
 cause_root_not_yet_valid = { $node } отвергает корневой сертификат кластера: его создали на менеджере, часы которого спешили. Сертификат вступит в силу через { $remaining }.
-cause_certificate_expired = Сертификат swarm на { $node } истёк: узел не смог вовремя его обновить. Менеджеры его больше не принимают.
+cause_certificate_expired = Сертификат кластера на { $node } истёк: узел не смог вовремя его обновить. Менеджеры его больше не принимают.
 cause_swarm_not_started = Режим swarm на { $node } не запустился: сертификат тогда был недействителен, а демон проверяет его только при запуске.
 cause_cut_off = { $node } отрезан от { $leader ->
     [true] лидера
@@ -389,12 +389,12 @@ cause_slow_creation = Диску { $node } нужно { $latency } на кажд
 cause_not_reconnected = Узел { $node } не в состоянии Ready: менеджеры не получали от него heartbeat, и он ещё не переподключился.
 cause_drained = Узел { $node } в режиме Drain, поэтому Swarm не запускает на нём задачи сервисов.
 cause_node_paused = Узел { $node } в режиме Pause, поэтому не получает новых задач.
-cause_no_swarm = Ни один хост ещё не состоит в swarm.
-cause_not_joined = { $node } не состоит в swarm.
-cause_left_as_manager = { $node } покинул swarm без понижения, поэтому числится менеджером и учитывается в кворуме.
-cause_left = { $node } покинул swarm. Ушедший узел остаётся в `docker node ls` со статусом Down, пока его не удалят.
-cause_node_removed = { $node } удалён из swarm, но сам его не покинул: он хранит старое членство, которое менеджеры отклоняют.
-cause_separate_swarm = { $node } и { $leader } состоят в разных swarm. Каждый `docker swarm init` создаёт новый swarm; остальные хосты должны присоединяться.
+cause_no_swarm = Ни один хост ещё не входит в кластер.
+cause_not_joined = { $node } не входит в кластер.
+cause_left_as_manager = { $node } покинул кластер без понижения, поэтому числится менеджером и учитывается в кворуме.
+cause_left = { $node } покинул кластер. Ушедший узел остаётся в `docker node ls` со статусом Down, пока его не удалят.
+cause_node_removed = { $node } удалён из кластера, но сам его не покинул: он хранит старое членство, которое менеджеры отклоняют.
+cause_separate_swarm = { $node } и { $leader } входят в разные кластеры. Каждый `docker swarm init` создаёт новый кластер; остальные хосты должны присоединяться.
 cause_stale_entry =
     { $node } указан { $count } { $count ->
         [few] раза
@@ -408,10 +408,10 @@ next_rejoin_with_address = Верните этот адрес либо выйд�
 next_unlock = Разблокируйте его ключом с другого менеджера:
 next_unlock_saved_key = Введите ключ, который Docker вывел при включении autolock:
 next_set_clock = Исправьте часы:
-next_leave_and_join = Выйдите из swarm на этом хосте и присоединитесь заново.
+next_leave_and_join = Выйдите из кластера на этом хосте и присоединитесь заново.
 next_restart_daemon = Перезапустите демон:
 next_free_disk = Освободите место:
-next_demote_and_remove = Понизьте менеджер до рабочего узла, затем удалите его командой `docker node rm`.
+next_demote_and_remove = Понизьте менеджера до рабочего узла, затем удалите его командой `docker node rm`.
 
 ## Quorum
 
@@ -434,11 +434,11 @@ leader_in_term = { $node } (term { $term })
 cause_taking_over = { $node } победил на выборах в term { $term } и принимает управление.
 evidence_without_quorum = Запущенные задачи работают, но ничего не планируется и не меняется.
 evidence_even_managers = Чётное число менеджеров выдерживает не больше отказов, чем на одного меньше.
-next_return_managers = Верните менеджеры:
+next_return_managers = Верните менеджеров:
 next_data_first = Верните { $nodes } раньше менеджеров, иначе Swarm перенесёт { $services } без данных:
 answer_if_gone = Если они потеряны навсегда:
 next_force_new_cluster = Выполните `docker swarm init --force-new-cluster` на { $node }: ни у кого из уцелевших нет журнала новее. Это необратимо.
-next_restore_quorum = Верните менеджеры. Если они потеряны навсегда, выполните `docker swarm init --force-new-cluster` на { $node }: ни у кого из уцелевших нет журнала новее. Это необратимо.
+next_restore_quorum = Верните менеджеров. Если они потеряны навсегда, выполните `docker swarm init --force-new-cluster` на { $node }: ни у кого из уцелевших нет журнала новее. Это необратимо.
 
 ## Volumes, secrets and configs
 
@@ -491,21 +491,21 @@ evidence_build_key = Образы нужно собрать и отправит�
 evidence_network_mode = Чтобы использовать сеть хоста, подключите внешнюю сеть `host`.
 next_export_dotenv = Экспортируйте переменные из файла и разверните стек заново.
 next_export = Выполните `export { $variable }=ЗНАЧЕНИЕ` и разверните стек заново. `env_file` не действует на сам файл стека.
-next_do_not_publish = Не публикуйте порт и используйте overlay-сеть либо закройте его межсетевым экраном.
+next_do_not_publish = Не публикуйте порт и используйте оверлейную сеть либо закройте его межсетевым экраном.
 next_prune = Если этот файл описывает весь стек, разверните его с --prune.
 
 ## Refused commands
 
 cause_worker = { $node } — рабочий узел, а `docker { $command }` работает только на менеджере. У рабочих узлов нет состояния кластера.
-cause_join_pending = Предыдущее присоединение { $node } не уложилось в тайм-аут и продолжается в фоне, поэтому хост считается частью swarm.
-next_leave_removed = { $node } удалён из swarm, поэтому возвращать его не нужно. Оставшиеся узлы:
-cause_joined_without_quorum = { $node } уже состоит в swarm, который потерял кворум. Не выходите из него.
-cause_already_joined = { $node } уже состоит в swarm, а хост может быть только в одном. Роль меняют `docker node promote` и `demote`; чтобы начать заново, сначала выйдите.
-cause_wrong_token = Токен присоединения не подходит к этому swarm: в нём опечатка, он заменён или относится к другому swarm.
-cause_manager_leaving = Ушедший менеджер продолжал бы учитываться в кворуме или унёс бы состояние swarm. Сначала понизьте его, а для последнего используйте --force.
+cause_join_pending = Предыдущее присоединение { $node } не уложилось в тайм-аут и продолжается в фоне, поэтому хост считается частью кластера.
+next_leave_removed = { $node } удалён из кластера, поэтому возвращать его не нужно. Оставшиеся узлы:
+cause_joined_without_quorum = { $node } уже входит в кластер, который потерял кворум. Не выходите из него.
+cause_already_joined = { $node } уже входит в кластер, а хост может быть только в одном. Роль меняют `docker node promote` и `demote`; чтобы начать заново, сначала выйдите.
+cause_wrong_token = Токен присоединения не подходит к этому кластеру: в нём опечатка, он заменён или относится к другому кластеру.
+cause_manager_leaving = Ушедший менеджер продолжал бы учитываться в кворуме или унёс бы состояние кластера. Сначала понизьте его, а для последнего используйте --force.
 cause_remove_manager = Менеджер — участник Raft, и его нельзя удалить без понижения, даже если он недоступен.
 cause_node_not_down = Удалить можно только узел в состоянии Down. Выполните на нём `docker swarm leave` и дождитесь тайм-аута heartbeat либо используйте --force.
-cause_last_manager = В swarm нужен хотя бы один менеджер. Сначала повысьте другой узел.
+cause_last_manager = В кластере нужен хотя бы один менеджер. Сначала повысьте другой узел.
 cause_would_lose_quorum = Без этого менеджера доступные менеджеры не составят большинства. Сначала верните или понизьте недоступные. Только что повышенный узел становится доступным через несколько секунд.
 cause_immutable = Команда отклонена: данные объекта { $kind } { $name } нельзя изменить. Секреты и конфигурации неизменяемы, поэтому для новых данных нужно новое имя.
 cause_file_in_use = Объект { $kind } { $name } нельзя удалить, пока его использует сервис: { $services }.
@@ -514,16 +514,16 @@ cause_network_in_use = Сеть { $network } нельзя удалить, пок
 cause_network_still_held = Сеть { $network } уже не указана ни в одном сервисе, но её ещё использует старая задача. Обновление или удаление сервиса завершает задачи не сразу.
 cause_active_endpoints = Сеть нельзя удалить, пока к ней подключены контейнеры.
 cause_volume_in_use = Том { $volume } смонтирован в контейнер. Учитываются и остановленные контейнеры, в том числе те, что Swarm хранит как историю задач.
-cause_overlay_not_here = Overlay-сети { $network } на { $node } пока нет: рабочий узел получает её, только когда к ней подключается контейнер.
+cause_overlay_not_here = Оверлейной сети { $network } на { $node } пока нет: рабочий узел получает её, только когда к ней подключается контейнер.
 cause_removal_in_progress = Сеть { $network } ещё удалялась: `docker stack rm` завершается раньше, чем остановятся задачи, и развёртывание началось слишком рано.
 cause_missing_network = Сети { $network } не существует. Внешнюю сеть нужно заранее создать на менеджере.
 cause_ingress_in_use = Сеть ingress нельзя удалить, пока сервис публикует через неё порт.
 cause_subnet_taken = Подсеть пересекается с подсетью существующей сети.
-cause_port_in_use = Порт { $port } уже опубликован сервисом { $service }. Routing mesh открывает порт на всех узлах, поэтому он может принадлежать только одному сервису.
-cause_dnsrr_ingress = У сервиса с dnsrr нет VIP, который нужен routing mesh. Опубликуйте порт с mode=host или используйте режим vip.
+cause_port_in_use = Порт { $port } уже опубликован сервисом { $service }. Сеть маршрутизации открывает порт на всех узлах, поэтому он может принадлежать только одному сервису.
+cause_dnsrr_ingress = У сервиса с dnsrr нет VIP, который нужен сети маршрутизации. Опубликуйте порт с mode=host или используйте режим vip.
 cause_mode_change = Режим сервиса нельзя изменить, например с replicated на global. Удалите сервис и создайте заново.
 cause_scale_global = У глобального сервиса нет числа реплик: он запускает по задаче на каждом подходящем узле. Узлы выбираются ограничениями.
-cause_no_previous_spec = Откатываться некуда. Swarm хранит только спецификацию до последнего обновления и удаляет её при автоматическом откате.
+cause_no_previous_spec = Откатываться некуда. Swarm хранит только описание до последнего обновления и удаляет его при автоматическом откате.
 cause_not_a_container_name = { $name } — имя сервиса или задачи, а этой команде нужен контейнер. Контейнер называется { $container }.
 cause_container_elsewhere = Контейнер { $name } находится на { $node }. Команды для контейнеров, такие как `docker exec`, видят только свой хост, даже на менеджере.
 cause_push_denied = Реестр отклонил отправку. Имя без реестра относится к Docker Hub, где нужны авторизация и собственное пространство имён.

@@ -8,11 +8,11 @@ why_and_more = { $names } и ещё { $count }
 
 ## Section headings
 
-why_never_in_swarm = { $node } не входит в swarm
+why_never_in_swarm = { $node } не входит в кластер
 why_no_events = для { $name } не записано ни одного события
 why_name_also_service = Есть и сервис с именем { $name }. Спросить о его задаче: `why { $name }.1`.
 why_role_heading = Как { $node } получил текущую роль:
-why_initial_manager = { $node } является менеджером с момента создания swarm.
+why_initial_manager = { $node } является менеджером с момента создания кластера.
 why_unreachable_heading = Почему менеджер { $node } в состоянии Unreachable:
 why_negative_times = Отрицательное время относится к настройке кластера до начала работы.
 why_creation_heading = Почему задача была создана:
@@ -136,8 +136,8 @@ why_update_awaits_task =
 why_update_awaits_lost_node = Обновление без тайм-аута ждёт запуска или сбоя новой задачи { $task }. Её последнее известное состояние — { $state } на узле { $node }, который сейчас { $node_state }. Чтобы продолжить, снова выполните `docker service update`.
 why_update_stuck =
     { $kind ->
-        [rollback] Откат не выполняется: Swarm не начал его, так как ещё завершалось предыдущее обновление до той же спецификации. Запустите заново: `docker service update --force { $service }`.
-       *[update] Обновление не выполняется: Swarm не начал его, так как ещё завершалось предыдущее обновление до той же спецификации. Запустите заново: `docker service update --force { $service }`.
+        [rollback] Откат не выполняется: Swarm не начал его, так как ещё завершалось предыдущее обновление до того же описания. Запустите заново: `docker service update --force { $service }`.
+       *[update] Обновление не выполняется: Swarm не начал его, так как ещё завершалось предыдущее обновление до того же описания. Запустите заново: `docker service update --force { $service }`.
     }
 why_update_skips_paused_node = обновление глобального сервиса пропускает узлы в режиме Pause. Чтобы обновить её, выполните `docker node update --availability active { $node }`.
 
@@ -148,7 +148,7 @@ why_node_sends_nothing = Менеджеры больше не получают h
 why_last_reported = Узел { $node } в состоянии { $state }, поэтому показано последнее известное состояние задачи.
 why_awaiting_health_check = Контейнер запущен, но задача остаётся в Starting, пока не пройдёт проверка работоспособности. Её результат покажут `docker ps` и `docker inspect` на этом узле.
 why_container_paused = Контейнер приостановлен. Чтобы возобновить его, выполните `docker unpause` на { $node }.
-why_old_spec = Задача всё ещё использует прежнюю спецификацию сервиса
+why_old_spec = Задача всё ещё использует прежнее описание сервиса
 why_old_image = Задача всё ещё использует { $image } вместо { $desired }
 why_outdated = { $outdated }: { $reason }
 why_outdated_paused =
@@ -204,13 +204,13 @@ why_replaced_by = Её заменила задача { $id }. О текущей 
 
 ## Headlines
 
-why_state_unavailable = Состояние { $name } недоступно: в swarm нет лидера
+why_state_unavailable = Состояние { $name } недоступно: в кластере нет лидера
 evidence_sole_host = Все работавшие реплики { $service } ({ $count }) находились на { $node }
 why_exit_unreported = На самом деле её контейнер остановлен, но менеджеры об этом ещё не знают.
-why_not_in_swarm = { $node } не входит в swarm
-why_duplicate_node = Это имя есть в списке дважды: запись { $id } ({ $state }) осталась после выхода хоста из swarm. Удалить её: `docker node rm { $id }`.
-why_not_a_member = { $node } не является узлом swarm
-why_no_leader = В swarm нет лидера
+why_not_in_swarm = { $node } не входит в кластер
+why_duplicate_node = Это имя есть в списке дважды: запись { $id } ({ $state }) осталась после выхода хоста из кластера. Удалить её: `docker node rm { $id }`.
+why_not_a_member = { $node } не является узлом кластера
+why_no_leader = В кластере нет лидера
 why_leader = { $node } — лидер
 why_stale_leader = { $node } всё ещё считает себя лидером
 why_role_promoting = рабочий узел (идёт повышение до менеджера)
@@ -236,7 +236,7 @@ why_stale_term = {" "}Первая попытка не удастся: его te
 why_next_candidate = { $node } может победить и начнёт выборы в течение { $timeout }.{ $stale }
 why_agent_reconnecting = { $node } работает и подключится автоматически. Он по очереди обращается к известным ему менеджерам и не получает ответа от { $managers }.
 why_election_only_manager = это единственный менеджер
-why_election_first = первые выборы в swarm
+why_election_first = первые выборы в кластере
 why_election_transfer = передача лидерства
 why_election_timeout = тайм-аут выборов: нет heartbeat от лидера
 why_no_leader_heading = Почему нет лидера:
@@ -257,12 +257,12 @@ why_registries_unreachable = С { $node } недоступны реестры о
 why_node_port_blocked = На { $node } заблокирован порт { $port }{ $purpose }:
 why_links_down = Часть сетевых соединений { $node } не работает:
 why_links_degraded = Качество связи между { $node } и менеджерами снижено:
-why_rejoin_failed = Повторно присоединиться к swarm не удалось. Причина — в выводе этой команды:
+why_rejoin_failed = Повторно присоединиться к кластеру не удалось. Причина — в выводе этой команды:
 why_join_hint = Чтобы добавить его, выполните `docker swarm join` на { $node }.
-why_join_failed = Присоединиться к swarm не удалось. Причина — в выводе этой команды:
+why_join_failed = Присоединиться к кластеру не удалось. Причина — в выводе этой команды:
 why_port_gossip = {" "}(gossip для обнаружения сервисов)
-why_port_vxlan = {" "}(трафик overlay-сетей, VXLAN)
-why_former_node_heading = Почему прежний узел задачи, { $node }, больше не входит в swarm:
+why_port_vxlan = {" "}(трафик оверлейных сетей, VXLAN)
+why_former_node_heading = Почему прежний узел задачи, { $node }, больше не входит в кластер:
 why_still_down_heading = Почему { $node } не подключился снова:
 why_cannot_reconnect = { $node } не может подключиться, пока действует сбой `{ $command }`.
 why_can_reconnect = Теперь { $node } может подключиться снова:
@@ -309,7 +309,7 @@ why_exceeds_every_node = Задача резервирует больше рес
 why_exceeds_nodes = Задача резервирует больше ресурсов, чем всего есть у { $nodes }.
 why_hint_role = роль узла меняют команды `docker node promote` и `docker node demote`
 why_hint_hostname = имя хоста нельзя изменить командой docker
-why_hint_id = ID назначается узлу при входе в swarm и не меняется
+why_hint_id = ID назначается узлу при входе в кластер и не меняется
 why_hint_ip = IP-адрес узла нельзя изменить командой docker
 why_hint_platform = ОС и архитектуру узла нельзя изменить командой docker
 why_hint_engine_label = метки engine задаются в конфигурации демона Docker на каждом узле
@@ -328,7 +328,7 @@ why_kind_object =
         [network] сеть
         [secret] секрет
         [config] конфигурация
-       *[other] объект swarm
+       *[other] объект кластера
     }
 why_kind_removed = { $kind } (объект удалён)
 why_kind_container = контейнер

@@ -3,7 +3,7 @@
 diagram = Схема кластера
 diagram_keys = Стрелки выбирают хост, задачу или канал. Enter открывает меню.
 diagram_no_swarm = Кластера нет: это отдельные хосты Docker
-diagram_mesh = Routing mesh
+diagram_mesh = Сеть маршрутизации
 diagram_network = Сеть
 diagram_partitioned = Разделение сети
 diagram_client = Клиент
@@ -172,7 +172,7 @@ key_update = Задача, которую заменило текущее обн
 key_volume = Именованный том. Он красный, если его данные остались на прежнем узле.
 overlays = Оверлейные сети
 overlay_network = оверлейная сеть
-overlay_ingress = оверлейная сеть для routing mesh
+overlay_ingress = оверлейная сеть для сети маршрутизации
 overlay_empty = Подключённых контейнеров нет.
 overlay_no_tasks = нет работающих задач
 overlay_vip = VIP { $vip }
