@@ -48,6 +48,7 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 use crate::observe::{Root, View};
+use crate::shell::{LocatedError, ShellError};
 use syntax::Scope;
 
 #[doc(hidden)]
@@ -96,6 +97,13 @@ impl fmt::Display for ConditionError {
 }
 
 impl std::error::Error for ConditionError {}
+
+impl From<LocatedError> for ConditionError {
+    fn from(error: LocatedError) -> Self {
+        let ShellError { span, message, help, .. } = error.into();
+        Self { span: (span.start, span.end), message, help }
+    }
+}
 
 /// The result of evaluating a condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -149,7 +157,12 @@ impl PartialEq for Condition {
 impl Condition {
     /// Parses a condition and checks its variables, fields and functions. Object names are resolved at evaluation.
     pub fn parse(source: &str) -> Result<Self, ConditionError> {
-        Self::parse_in_scope(source, Scope::Prompt)
+        Ok(Self::of_wait(source)?)
+    }
+
+    /// Like [`Self::parse`], with an error that can be translated.
+    pub(crate) fn of_wait(source: &str) -> Result<Self, LocatedError> {
+        Ok(Self::new(source, check::check_condition(source, Scope::Prompt)?))
     }
 
     /// Parses the condition of a lesson step, which may also query the state at the step's start and the commands typed

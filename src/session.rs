@@ -17,6 +17,7 @@ mod diagnosis;
 pub(crate) mod directive;
 mod expansion;
 mod failures;
+pub(crate) mod file_error;
 mod files;
 pub(crate) mod folder;
 mod hint;

@@ -21,6 +21,7 @@ mod tools;
 mod transcript;
 
 pub(crate) use environment::Environment;
+pub(crate) use error::LocatedError;
 pub use error::{ShellError, Span, line_and_column};
 pub(crate) use interpreter::{DEFAULT_PATH, Shell, commands, provides, signal_number, sleep_duration};
 pub(crate) use parser::{Grammar, RawExtent, parse, substitution_length};

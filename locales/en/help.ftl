@@ -110,3 +110,11 @@ prompt_not_run = not run: { $command }
 suggest_help = run `help` for the available commands
 help_put_details = A folder is merged into PATH, so no file there is removed.
 help_save_details = With `as`, it copies a file from the current host to your computer.
+
+## Suggestions after a Docker command that does not exist
+
+suggest_no_compose = the Compose plugin is not installed; deploy a Compose file with `docker stack deploy -c FILE NAME`
+suggest_no_node_info = `docker node ls` lists the nodes, `docker node inspect --pretty NODE` describes one
+suggest_no_service_start = a service starts when it is created; set its replica count with `docker service scale SERVICE=N`
+suggest_no_service_stop = `docker service scale SERVICE=0` stops all tasks and keeps the service
+suggest_no_service_restart = `docker service update --force SERVICE` replaces all tasks

@@ -6,7 +6,7 @@ help_stop = Штатно выключить хост или остановить
 help_pause = Приостановить демон Docker; контейнеры продолжат работать
 help_resume = Возобновить работу демона Docker
 help_crash = Аварийно завершить процесс задачи
-help_unhealthy = Сделать так, чтобы health check задачи не проходил
+help_unhealthy = Вызвать сбой проверки работоспособности задачи
 help_partition = Разделить сеть на изолированные группы хостов
 help_heal = Восстановить разорванные каналы или устранить все сбои (`all`)
 help_cut = Отбрасывать пакеты от одного хоста к другому (в одну сторону)
@@ -26,17 +26,17 @@ help_load = Подать нагрузку и показать задержки �
 help_hosts = Показать хосты и их состояние
 help_look = Показать фактическое состояние (Docker может сообщать иное)
 help_why = Диагностика кластера, объекта, `request` или ошибки `last`
-help_mark = Поставить метку на текущий момент для `seek`
+help_mark = Поставить закладку на текущем моменте для `seek`
 help_note = Добавить комментарий в журнал событий
 help_save = Сохранить запись сеанса
 help_undo = Отменить последнее изменение (не в сценариях)
 help_fork = Создать отсюда новую ветку истории (не в сценариях)
-help_seek = Перейти к моменту, метке или ветке (не в сценариях)
+help_seek = Перейти к моменту, закладке или ветке (не в сценариях)
 help_help = Показать список команд или справку по одной из них
 help_hint = Показать следующую подсказку к текущему шагу
 help_goal = Показать, что осталось сделать на текущем шаге
-help_task = Показать задание текущего шага
-help_solution = Показать решение; самостоятельное задание будет засчитано как выполненное с помощью
+help_task = Показать условие текущего шага
+help_solution = Показать решение; самостоятельная работа будет засчитана как выполненная с помощью
 help_again = Начать текущий шаг заново
 help_back = Вернуться к предыдущему шагу
 help_lab_commands =
@@ -110,3 +110,11 @@ prompt_not_run = не выполнено: { $command }
 suggest_help = список доступных команд: `help`
 help_put_details = Папка объединяется с PATH, поэтому файлы там не удаляются.
 help_save_details = С `as` копирует файл с текущего хоста на ваш компьютер.
+
+## Suggestions after a Docker command that does not exist
+
+suggest_no_compose = плагин Compose не установлен; разверните файл Compose командой `docker stack deploy -c FILE NAME`
+suggest_no_node_info = список узлов выводит `docker node ls`, а сведения об узле — `docker node inspect --pretty NODE`
+suggest_no_service_start = сервис запускается при создании; число реплик задаёт `docker service scale SERVICE=N`
+suggest_no_service_stop = `docker service scale SERVICE=0` остановит все задачи и сохранит сервис
+suggest_no_service_restart = `docker service update --force SERVICE` заменит все задачи

@@ -224,7 +224,7 @@ impl Running {
             let found = if is_empty_folder { Vec::new() } else { lookup(&self.uploads, local) };
             let content = match found.as_slice() {
                 _ if !is_typed => Err(t!(folder_put_not_typed).to_string()),
-                [] => Err("cannot be read: drop the file on the page first, and give `put` its name".to_owned()),
+                [] => Err(t!(file_not_dropped).to_string()),
                 [(name, (content, _))] if name.is_empty() => Ok(content.clone()),
                 folder => {
                     let members =

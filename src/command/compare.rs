@@ -295,7 +295,7 @@ fn queue_order(order: &str, inputs: &mut Vec<PathBuf>) -> Result<QueueOrder, Str
     }
     let path = Path::new(order);
     if !path.exists() && path.extension().is_none() {
-        return Err(unknown_order(order) + ", or a file");
+        return Err(format!("{}, or a file", unknown_order(order)));
     }
     inputs.push(path.to_owned());
     expression_file(order, "in this sort key", order_of)

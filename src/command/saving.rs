@@ -9,6 +9,7 @@ use crate::lesson::grade::Score;
 use crate::lesson::progress::Progress;
 use crate::scenario::sweep::digest;
 use crate::scenario::write;
+use crate::session::file_error::file_error;
 use crate::session::path::{create_lessons_folder, is_stream};
 use crate::session::{LabRecording, Session, VAGRANT_FOLDER};
 use crate::store::{Autosave, Backend, DataFolder, Files, Listing, RealDisk, Store};
@@ -186,7 +187,13 @@ impl Saver {
     }
 
     /// Like [`Self::save`], and prints the outcome. Returns whether the file was written.
-    pub fn save_and_report(&self, path: &Path, session: &Session, presenter: Option<&LessonPresenter>) -> bool {
+    pub fn save_and_report(
+        &self,
+        path: &Path,
+        session: &Session,
+        presenter: Option<&LessonPresenter>,
+        locale: Locale,
+    ) -> bool {
         let written = self.save(path, session, presenter);
         if let Ok(Written { result: Some(result), .. }) = &written
             && let Some(presenter) = presenter
@@ -197,6 +204,7 @@ impl Saver {
             let locale = presenter.map_or_else(|| super::locale(None), LessonPresenter::locale);
             warning.iter().chain(notices).for_each(|text| errln!("swarmlab: {}", text.render(locale)));
         }
+        let written = written.map_err(|reason| file_error(&reason).render(locale));
         output::announce(path, written.map(|written| written.backup))
     }
 
@@ -219,7 +227,7 @@ impl Saver {
         let remarks = remarks.chain(self.continuation_hint(session));
         remarks.for_each(|remark| errln!("swarmlab: {}", remark.render(locale)));
         match &self.on_exit {
-            OnExit::Write(path) => self.save_and_report(path, session, presenter),
+            OnExit::Write(path) => self.save_and_report(path, session, presenter, locale),
             OnExit::Nothing | OnExit::Create => !self.autosave.has_file_failed(),
         }
     }

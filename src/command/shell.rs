@@ -17,10 +17,11 @@ use super::{locale, project, stdout};
 use crate::args::ShellArgs;
 use crate::docker::{PromptKind, TERMINAL};
 use crate::engine::{Duration, Time, limits};
+use crate::i18n::t;
 use crate::lesson::{LessonPresenter, OpenTrial};
 use crate::session::mistakes::copying_hint;
-use crate::session::shell::{check_syntax, is_complete, steps};
-use crate::session::{EnterOutcome, Pace, Stop, TerminalId, Timeline, TravelError, greeting};
+use crate::session::shell::{is_complete, parse_script, steps, syntax_report};
+use crate::session::{EnterOutcome, Pace, Stop, TerminalId, Timeline, TravelError, localized_greeting};
 use clock::Clock;
 use std::collections::VecDeque;
 use std::io::{BufRead, IsTerminal, Read};
@@ -168,8 +169,8 @@ impl<'a> ShellFrontend<'a> {
 
     /// Runs a script. Its syntax is checked first, and then its commands run one at a time.
     fn run_script(&mut self, text: &str) -> u8 {
-        if let Err(error) = check_syntax(text) {
-            err!("swarmlab: {}", error.render(text));
+        if let Some(report) = syntax_report(text) {
+            errln!("swarmlab: {}", report.render(self.timeline.locale()));
             return 2;
         }
         self.autosave();
@@ -185,10 +186,11 @@ impl<'a> ShellFrontend<'a> {
     fn run_interactive(&mut self) -> u8 {
         match self.lesson {
             Some(_) => self.show_current_step(),
-            None => outln!(
-                "{}Virtual time runs while you type; `wait 30s` skips ahead.",
-                greeting(self.timeline.present().world())
-            ),
+            None => {
+                let locale = self.timeline.locale();
+                out!("{}", localized_greeting(self.timeline.present().world(), locale));
+                outln!("{}", t!(prompt_time_runs).render(locale));
+            }
         }
         let mut leaving = false;
         loop {
@@ -211,7 +213,7 @@ impl<'a> ShellFrontend<'a> {
                 PromptInput::Interrupt { empty } => {
                     leaving = empty;
                     if empty {
-                        self.notice_stdout("(To leave the lab, press Ctrl-C again or Ctrl-D, or type `exit`.)\n");
+                        self.tell(t!(prompt_how_to_leave));
                     }
                 }
                 PromptInput::End => {
@@ -285,9 +287,9 @@ impl<'a> ShellFrontend<'a> {
                 pending.clear();
                 continue;
             }
-            if let Err(error) = check_syntax(&pending) {
+            if let Err(error) = parse_script(&pending) {
                 let first = self.lines_read + 1 - pending.split_inclusive('\n').count().min(self.lines_read);
-                err!("swarmlab: {}", error.render_from(&pending, first));
+                errln!("swarmlab: {}", error.report_from(&pending, first).render(self.timeline.locale()));
                 self.show_copying_hint(&pending);
                 pending.clear();
                 if !self.interactive || ended {
@@ -356,19 +358,19 @@ impl<'a> ShellFrontend<'a> {
             Ok(EnterOutcome::Aside { session, terminal }) => self.run_in_past(*session, terminal),
             Ok(EnterOutcome::Asks) => {
                 if self.confirm_fork() {
-                    outln!("The previous timeline is saved as {}", self.timeline.fork_at(self.terminal).kept);
+                    let kept = self.timeline.fork_at(self.terminal).kept;
+                    outln!("{}", t!(prompt_forked, kept).render(self.timeline.locale()));
                     if let Some(notice) = self.timeline.reverted_files(self.terminal) {
                         outln!("{}", notice.render(self.timeline.locale()));
                     }
                     self.show_output();
                     return self.enter(text);
                 }
-                let past = TravelError::Past(self.timeline.now());
-                self.notice_stderr(&format!("swarmlab: {past}\n"));
+                self.notify(&t!(travel_read_only, at = self.timeline.now()));
                 self.status = Some(1);
             }
-            Err(TravelError::Shell(error)) => {
-                self.notice_stderr(&format!("swarmlab: {}", error.render(text)));
+            Err(TravelError::Shell(_)) => {
+                self.notify(&syntax_report(text.trim_end_matches('\n')).unwrap_or_default());
                 self.show_copying_hint(text);
                 self.status = Some(2);
             }
@@ -388,9 +390,9 @@ impl<'a> ShellFrontend<'a> {
             return;
         }
         let session = self.timeline.present();
-        let suggestion = session.suggestion_after(self.terminal, line).map(|text| text.render(self.timeline.locale()));
-        if let Some(text) = suggestion.or_else(|| session.hint(self.terminal)) {
-            self.notice_stderr(&format!("swarmlab: {text}\n"));
+        let suggestion = session.suggestion_after(self.terminal, line);
+        if let Some(text) = suggestion.or_else(|| session.docker_hint(self.terminal)) {
+            self.notify(&text);
         }
     }
 
@@ -412,7 +414,7 @@ impl<'a> ShellFrontend<'a> {
         loop {
             let (now, terminal_state) = (self.timeline.now(), self.timeline.present().terminal(self.terminal));
             if terminal_state.loops() && self.tty.is_none() && now - started >= COMMAND_LIMIT {
-                errln!("swarmlab: Ctrl-C after {COMMAND_LIMIT} of virtual time: the loop does not end by itself");
+                self.notify(&t!(prompt_endless_loop, limit = COMMAND_LIMIT));
                 self.timeline.interrupt(self.terminal);
                 continue;
             }
@@ -424,13 +426,13 @@ impl<'a> ShellFrontend<'a> {
             let watched = client.is_some() && self.tty.is_some();
             let passed = if watched { self.pace.passed(clock.elapsed(), !follows) } else { None };
             if client.is_some() && passed.is_none() && now - running.1 >= COMMAND_LIMIT {
-                errln!("swarmlab: Ctrl-C after {COMMAND_LIMIT} of virtual time: the command does not end by itself");
+                self.notify(&t!(prompt_endless_command, limit = COMMAND_LIMIT));
                 self.timeline.interrupt(self.terminal);
                 running = (None, now);
             }
             if may_report_slowness && client.is_none() && clock.is_slow() {
                 may_report_slowness = false;
-                self.notice_stdout(&format!("(Still simulating, now at {now}. Press Ctrl-C to stop waiting.)\n"));
+                self.tell(t!(prompt_still_simulating, now));
             }
             // Use larger steps when no docker command is running.
             let step = Duration::from_secs(if client.is_some() { 1 } else { 60 });
@@ -455,7 +457,7 @@ impl<'a> ShellFrontend<'a> {
                     return false;
                 }
                 Stop::Reached if self.timeline.now() >= limit => {
-                    errln!("swarmlab: the virtual time limit of {} has been reached", limits::MAX_DURATION);
+                    self.notify(&t!(prompt_time_limit, limit = limits::MAX_DURATION));
                     self.status = Some(1);
                     return false;
                 }

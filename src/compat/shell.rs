@@ -81,7 +81,7 @@ impl Session {
 
 /// Parses one lab command.
 pub fn parse_verb(line: &str) -> Result<Verb, ShellError> {
-    verb::parse_with_one_name(line).map(released_verb)
+    Ok(released_verb(verb::parse_with_one_name(line)?))
 }
 
 /// [`Verb`] cannot gain variants, so a scheduling command that it cannot express becomes `Policy(None)`.

@@ -7,16 +7,18 @@ pub(super) mod before;
 use cel::common::ast::{CallExpr, EntryExpr, Expr, IdedExpr, LiteralValue, operators};
 use regex::RegexBuilder;
 
+use super::parse::{self, error_at};
 use super::query::Query;
 use super::syntax::{FUNCTIONS, Function, FunctionDoc, Kind, Macro, Node, Operator, Range, STEP_FUNCTIONS};
 use super::syntax::{SCORE_FUNCTIONS, Scope, first_world_access, macro_named, operator};
-use super::types::{Type, with_article};
+use super::types::Type;
 use super::value::Value;
-use super::{ConditionError, parse};
+use crate::i18n::{Text, t};
 use crate::observe::{LIVE, Object, RELEASE, REQUESTS, USAGE, View, nearest, roots};
+use crate::shell::LocatedError;
 use std::collections::BTreeMap;
 
-type Checked = Result<(Node, Type), ConditionError>;
+type Checked = Result<(Node, Type), LocatedError>;
 
 struct Checker<'a> {
     ranges: &'a BTreeMap<u64, Range>,
@@ -32,7 +34,7 @@ struct Checker<'a> {
 /// take up memory.
 const PARSER_STACK: usize = 64 << 20;
 
-fn parse_and_check(source: &str, scope: Scope, locals: Vec<(String, Type)>) -> Result<(Node, Type), ConditionError> {
+fn parse_and_check(source: &str, scope: Scope, locals: Vec<(String, Type)>) -> Result<(Node, Type), LocatedError> {
     stacker::grow(PARSER_STACK, || {
         let (tree, ranges) = parse::parse(source)?;
         Checker { ranges: &ranges, source, locals, scope, start: None }.expression(&tree)
@@ -40,49 +42,41 @@ fn parse_and_check(source: &str, scope: Scope, locals: Vec<(String, Type)>) -> R
 }
 
 /// Parses and checks an expression of any type.
-pub(super) fn check_value(source: &str, scope: Scope) -> Result<Node, ConditionError> {
+pub(super) fn check_value(source: &str, scope: Scope) -> Result<Node, LocatedError> {
     Ok(parse_and_check(source, scope, Vec::new())?.0)
 }
 
 /// Parses and checks a condition. Its type must be bool or dynamic.
-pub(super) fn check_condition(source: &str, scope: Scope) -> Result<Node, ConditionError> {
+pub(super) fn check_condition(source: &str, scope: Scope) -> Result<Node, LocatedError> {
     let (node, kind) = parse_and_check(source, scope, Vec::new())?;
     match kind {
         Type::Bool | Type::Any => Ok(node),
-        kind => Err(error_at(
-            node.span,
-            format!("the condition must be a bool, but it is {}", kind.noun()),
-            Some("compare it with a value, for example with `==`".into()),
-        )),
+        kind => Err(error_at(node.span, t!(cel_not_condition, found = kind.noun()), Some(t!(cel_compare_help)))),
     }
 }
 
 /// Checks an expression over `variables` that must be a number or a list of numbers.
-pub(super) fn check_score(source: &str, variables: &[(&str, &'static Object)]) -> Result<Node, ConditionError> {
+pub(super) fn check_score(source: &str, variables: &[(&str, &'static Object)]) -> Result<Node, LocatedError> {
     let locals = variables.iter().map(|&(name, object)| (name.to_owned(), Type::Object(object))).collect();
     let (node, kind) = parse_and_check(source, Scope::Score, locals)?;
     if let Some(span) = first_world_access(&node) {
-        let names: Vec<&str> = variables.iter().map(|(name, _)| *name).collect();
-        let help = format!("use the fields of `{}`", names.join("` and `"));
-        return Err(error_at(span, "a score cannot read the state of the cluster".into(), Some(help)));
+        let names: Vec<String> = variables.iter().map(|(name, _)| format!("`{name}`")).collect();
+        let help = t!(cel_use_fields, names = Text::list(&names));
+        return Err(error_at(span, t!(cel_reads_cluster), Some(help)));
     }
     match if let Type::List(element) = &kind { &**element } else { &kind } {
         Type::Number | Type::Any => Ok(node),
-        other => Err(error_at(node.span, format!("expected a number, found {}", other.noun()), None)),
+        other => Err(error_at(node.span, t!(cel_not_number, found = other.noun()), None)),
     }
 }
 
 /// Checks the expression of a numeric measure.
-pub(super) fn check_measure(source: &str) -> Result<Node, ConditionError> {
+pub(super) fn check_measure(source: &str) -> Result<Node, LocatedError> {
     match parse_and_check(source, Scope::Scenario, Vec::new())? {
         (node, Type::Number | Type::Any) => Ok(node),
         (node, other) => {
-            let help = "count a list with .size(), or convert a condition with `CONDITION ? 1 : 0`";
-            Err(error_at(
-                node.span,
-                format!("the value must be a number, but it is {}", other.noun()),
-                Some(help.into()),
-            ))
+            let help = t!(cel_not_measure_help);
+            Err(error_at(node.span, t!(cel_not_measure, found = other.noun()), Some(help)))
         }
     }
 }
@@ -109,14 +103,17 @@ fn call_with_name(function: Function, service: Node) -> Kind {
     Kind::Call(function, vec![name])
 }
 
-fn error_at(span: Range, message: String, help: Option<String>) -> ConditionError {
-    ConditionError { span, message, help }
+fn usage(function: &FunctionDoc) -> Text {
+    match function.form.split_once(" or ") {
+        Some((rest, last)) => t!(cel_use, form = t!(syntax_or, rest, last)),
+        None => t!(cel_use, form = function.form),
+    }
 }
 
-fn did_you_mean<'b>(name: &str, names: impl IntoIterator<Item = &'b str> + Clone) -> Option<String> {
+fn did_you_mean<'b>(name: &str, names: impl IntoIterator<Item = &'b str> + Clone) -> Option<Text> {
     match nearest(name, names.clone()) {
-        Some(suggestion) => Some(format!("did you mean `{suggestion}`?")),
-        None => Some(format!("expected one of: {}", names.into_iter().collect::<Vec<_>>().join(", "))),
+        Some(suggestion) => Some(t!(suggest_command, command = suggestion)),
+        None => Some(t!(cel_one_of, names = names.into_iter().collect::<Vec<_>>().join(", "))),
     }
 }
 
@@ -149,7 +146,7 @@ impl Checker<'_> {
                         Some(root) => Ok((Node { kind: Kind::Root(root.root), span }, Type::of(root.kind))),
                         None => {
                             let names = roots().iter().filter_map(|root| root.name.strip_prefix("truth."));
-                            let message = format!("`truth` has no field `{}`", select.field);
+                            let message = t!(cel_no_field, owner = "`truth`", field = select.field);
                             let help = did_you_mean(&select.field, names);
                             Err(error_at(self.name_span(node, &select.field), message, help))
                         }
@@ -187,20 +184,16 @@ impl Checker<'_> {
             }
             Expr::Call(call) => return self.call(node, span, call),
             Expr::Struct(message) => {
-                return Err(error_at(
-                    span,
-                    format!("message types such as `{}` are not supported", message.type_name),
-                    None,
-                ));
+                return Err(error_at(span, t!(cel_message_type, name = message.type_name), None));
             }
             Expr::Comprehension(_) | Expr::Unspecified => {
-                return Err(error_at(span, "invalid CEL expression".into(), None));
+                return Err(error_at(span, t!(cel_invalid), None));
             }
         };
         Ok((Node { kind, span }, result_type))
     }
 
-    fn literal(&self, span: Range, literal: &LiteralValue) -> Result<(Kind, Type), ConditionError> {
+    fn literal(&self, span: Range, literal: &LiteralValue) -> Result<(Kind, Type), LocatedError> {
         let (value, result_type) = match literal {
             LiteralValue::Boolean(b) => (Value::Bool(*b.inner()), Type::Bool),
             LiteralValue::Int(n) => (Value::Int(*n.inner()), Type::Number),
@@ -209,17 +202,13 @@ impl Checker<'_> {
             LiteralValue::String(text) => (Value::Text(text.inner().into()), Type::Text),
             LiteralValue::Null => (Value::Null, Type::Null),
             LiteralValue::Bytes(_) => {
-                return Err(error_at(
-                    span,
-                    "bytes literals are not supported".into(),
-                    Some("use a string: \"...\"".into()),
-                ));
+                return Err(error_at(span, t!(cel_bytes), Some(t!(cel_bytes_help))));
             }
         };
         Ok((Kind::Literal(value), result_type))
     }
 
-    fn name(&self, span: Range, name: &str) -> Result<(Kind, Type), ConditionError> {
+    fn name(&self, span: Range, name: &str) -> Result<(Kind, Type), LocatedError> {
         if let Some(index) = self.locals.iter().rposition(|(local, _)| local == name) {
             return Ok((Kind::Local(index), self.locals[index].1.clone()));
         }
@@ -230,43 +219,43 @@ impl Checker<'_> {
             return Ok((Kind::Call(Function::Requests, Vec::new()), Type::Object(&REQUESTS)));
         }
         if name == "truth" {
-            let help = "use truth.hosts or truth.containers".to_string();
-            return Err(error_at(span, "`truth` must be followed by a field".into(), Some(help)));
+            let help = t!(cel_bare_truth_help);
+            return Err(error_at(span, t!(cel_bare_truth), Some(help)));
         }
         let others = ["truth", "requests"];
         let names = roots().iter().map(|root| root.name).filter(|name| !name.contains('.')).chain(others);
         let locals = self.locals.iter().map(|(local, _)| local.as_str());
         let candidates: Vec<&str> = locals.chain(names.filter(|_| self.scope != Scope::Score)).collect();
-        Err(error_at(span, format!("unknown name `{name}`"), did_you_mean(name, candidates.iter().copied())))
+        Err(error_at(span, t!(cel_unknown_name, name), did_you_mean(name, candidates.iter().copied())))
     }
 
     /// The type of a field. Fails if the operand's type is known not to have it.
-    fn field(&self, node: &IdedExpr, field: &str, operand_type: &Type) -> Result<Type, ConditionError> {
+    fn field(&self, node: &IdedExpr, field: &str, operand_type: &Type) -> Result<Type, LocatedError> {
         match operand_type {
             Type::Any => Ok(Type::Any),
             Type::Map(element) => Ok((**element).clone()),
             Type::Object(object) => match object.field(field) {
                 Some(field) => Ok(Type::of(field.kind)),
                 None => {
-                    let message = format!("{} has no field `{field}`", with_article(object.name));
+                    let message = t!(cel_no_field, owner = operand_type.noun(), field);
                     let help = did_you_mean(field, object.fields.iter().map(|field| field.name));
                     Err(error_at(self.name_span(node, field), message, help))
                 }
             },
             Type::ObjectList(object, named) => {
-                let message = format!("a list of {}s has no field `{field}`", object.name);
+                let message = t!(cel_no_field, owner = operand_type.noun(), field);
                 let help = match (named, object.field(field)) {
                     (true, Some(_)) => {
-                        format!("select one by name with [\"NAME\"].{field}, or use .exists(x, x.{field} ...)")
+                        t!(cel_select_field_help, field)
                     }
-                    (false, Some(_)) => format!("use .exists(x, x.{field} ...) or .filter(x, ...)"),
-                    (true, None) => format!("select one by name: [\"{field}\"]"),
-                    (false, None) => "a function call needs parentheses: .size()".into(),
+                    (false, Some(_)) => t!(cel_exists_help, field),
+                    (true, None) => t!(cel_select_help, field),
+                    (false, None) => t!(cel_call_help),
                 };
                 Err(error_at(self.name_span(node, field), message, Some(help)))
             }
             other => {
-                let message = format!("{} has no field `{field}`", other.noun());
+                let message = t!(cel_no_field, owner = other.noun(), field);
                 Err(error_at(self.name_span(node, field), message, None))
             }
         }
@@ -287,7 +276,7 @@ impl Checker<'_> {
             (operators::NEGATE, [a]) => {
                 let (a, of) = self.expression(a)?;
                 if !of.comparable(&Type::Number) {
-                    return Err(error_at(a.span, format!("cannot negate {}", of.noun()), None));
+                    return Err(error_at(a.span, t!(cel_cannot_negate, found = of.noun()), None));
                 }
                 return Ok((Node { kind: Kind::Negate(Box::new(a)), span }, Type::Number));
             }
@@ -319,23 +308,19 @@ impl Checker<'_> {
                     let kind = Kind::Has(Box::new(operand), field.into());
                     Ok((Node { kind, span }, Type::Bool))
                 }
-                _ => Err(error_at(
-                    span,
-                    "`has` takes exactly one field selection".into(),
-                    Some("use has(x.field)".into()),
-                )),
+                _ => Err(error_at(span, t!(cel_has_arguments), Some(t!(cel_use, form = "has(x.field)")))),
             };
         }
         self.function(node, span, call)
     }
 
-    fn boolean(&mut self, node: &IdedExpr) -> Result<Node, ConditionError> {
+    fn boolean(&mut self, node: &IdedExpr) -> Result<Node, LocatedError> {
         let (node, result_type) = self.expression(node)?;
         match result_type {
             Type::Bool | Type::Any => Ok(node),
             other => {
-                let message = format!("expected a bool, found {}", other.noun());
-                Err(error_at(node.span, message, Some("compare it with a value, for example with `==`".into())))
+                let message = t!(cel_not_bool, found = other.noun());
+                Err(error_at(node.span, message, Some(t!(cel_compare_help))))
             }
         }
     }
@@ -348,7 +333,7 @@ impl Checker<'_> {
             Type::Map(element) => ((**element).clone(), true),
             Type::Any => (Type::Any, true),
             other => {
-                let message = format!("expected a list or a map, found {}", other.noun());
+                let message = t!(cel_not_collection, found = other.noun());
                 return Err(error_at(container.span, message, None));
             }
         };
@@ -359,9 +344,9 @@ impl Checker<'_> {
             _ => true,
         };
         if invalid {
-            let message = format!("{} cannot be indexed by {}", list.noun(), index_type.noun());
-            let help = if names { "use [\"NAME\"]" } else { "use [0], or use .filter(x, ...)" };
-            return Err(error_at(index.span, message, Some(help.into())));
+            let message = t!(cel_invalid_index, collection = list.noun(), index = index_type.noun());
+            let help = if names { t!(cel_use, form = "[\"NAME\"]") } else { t!(cel_index_help) };
+            return Err(error_at(index.span, message, Some(help)));
         }
         Ok((Node { kind: Kind::Index(Box::new(container), Box::new(index)), span }, result_type))
     }
@@ -374,11 +359,11 @@ impl Checker<'_> {
                 let ordered = !matches!(operator, Equal | NotEqual);
                 let null = ordered && matches!((&left, &right), (Type::Null, _) | (_, Type::Null));
                 if !left.comparable(&right) || null {
-                    let message = format!("cannot compare {} with {}", left.noun(), right.noun());
+                    let message = t!(cel_cannot_compare, left = left.noun(), right = right.noun());
                     let help = match (&left, &right) {
-                        (Type::Number, Type::Text) => Some("remove the quotes around the number".into()),
-                        (Type::Text, Type::Number) => Some("put the value in quotes".into()),
-                        (Type::ObjectList(..) | Type::List(_), Type::Number) => Some("use .size()".into()),
+                        (Type::Number, Type::Text) => Some(t!(cel_unquote_help)),
+                        (Type::Text, Type::Number) => Some(t!(cel_quote_help)),
+                        (Type::ObjectList(..) | Type::List(_), Type::Number) => Some(t!(cel_use, form = ".size()")),
                         _ => None,
                     };
                     return Err(error_at(span, message, help));
@@ -388,8 +373,8 @@ impl Checker<'_> {
             In => match right {
                 Type::Any | Type::List(_) | Type::Map(_) | Type::ObjectList(..) => Type::Bool,
                 other => {
-                    let message = format!("`in` requires a list or a map, found {}", other.noun());
-                    return Err(error_at(b.span, message, Some("use \"web\" in services, or x in [..]".into())));
+                    let message = t!(cel_in_operand, found = other.noun());
+                    return Err(error_at(b.span, message, Some(t!(cel_in_help))));
                 }
             },
             _ => match (left, right) {
@@ -400,7 +385,7 @@ impl Checker<'_> {
                     Type::List(Box::new(Type::Any))
                 }
                 (left, right) => {
-                    let message = format!("cannot apply this operator to {} and {}", left.noun(), right.noun());
+                    let message = t!(cel_invalid_operands, left = left.noun(), right = right.noun());
                     return Err(error_at(span, message, None));
                 }
             },
@@ -422,25 +407,21 @@ impl Checker<'_> {
             Type::List(element) | Type::Map(element) => (**element).clone(),
             Type::Any => Type::Any,
             other => {
-                let message = format!("expected a list or a map, found {}", other.noun());
+                let message = t!(cel_not_collection, found = other.noun());
                 return Err(error_at(target.span, message, None));
             }
         };
-        let form = FUNCTIONS.iter().find(|doc| doc.name == name).map(|doc| format!("use {}", doc.form));
+        let form = FUNCTIONS.iter().find(|doc| doc.name == name).map(usage);
         let (variable, filter, body) = match args {
             [variable, body] => (variable, None, body),
             [variable, filter, body] if macro_kind == Macro::Map => (variable, Some(filter), body),
-            _ => return Err(error_at(span, format!("`{name}` takes a variable name and an expression"), form)),
+            _ => return Err(error_at(span, t!(cel_macro_arguments, name), form)),
         };
         let Expr::Ident(variable_name) = &variable.expr else {
-            return Err(error_at(
-                self.span(variable),
-                format!("the first argument of `{name}` must be a variable name"),
-                form,
-            ));
+            return Err(error_at(self.span(variable), t!(cel_macro_variable, name), form));
         };
         if self.locals.len() >= 8 {
-            return Err(error_at(span, "macros are nested more than 8 levels deep".into(), None));
+            return Err(error_at(span, t!(cel_macros_too_deep), None));
         }
         self.locals.push((variable_name.clone(), element));
         let filter = filter.map(|filter| self.boolean(filter)).transpose();
@@ -479,19 +460,15 @@ impl Checker<'_> {
         };
         let Some(doc) = FUNCTIONS.iter().chain(extra).find(|doc| doc.name == name) else {
             let message = match STEP_FUNCTIONS.iter().any(|doc| doc.name == name) {
-                true => format!("`{name}` is only available in lesson steps"),
+                true => t!(cel_only_in_lessons, name),
                 false if matches!(name, "bytes" | "duration" | "timestamp" | "type") => {
-                    let message = format!("the CEL function `{name}` is not supported");
-                    return Err(error_at(
-                        span,
-                        message,
-                        Some("`swarmlab docs conditions` lists the supported subset".into()),
-                    ));
+                    let message = t!(cel_unsupported_function, name);
+                    return Err(error_at(span, message, Some(t!(cel_subset_help))));
                 }
                 false if SCORE_FUNCTIONS.iter().any(|doc| doc.name == name) => {
-                    return Err(error_at(span, format!("`{name}` is only available in scheduling policies"), None));
+                    return Err(error_at(span, t!(cel_only_in_policies, name), None));
                 }
-                false => format!("unknown function `{name}`"),
+                false => t!(cel_unknown_function, name),
             };
             let mut at = self.name_span(node, name);
             if let Some(target) = &call.target {
@@ -505,7 +482,7 @@ impl Checker<'_> {
             }
             return Err(error_at(at, message, did_you_mean(name, FUNCTIONS.iter().chain(extra).map(|doc| doc.name))));
         };
-        let form = || Some(format!("use {}", doc.form));
+        let form = || Some(usage(doc));
         let mut args = Vec::new();
         let mut types = Vec::new();
         for arg in call.target.as_deref().into_iter().chain(&call.args) {
@@ -534,7 +511,7 @@ impl Checker<'_> {
             "endsWith" => (Function::EndsWith, method && types.len() == 2 && all_text(&types), Type::Bool),
             "matches" => {
                 if types.len() != 2 || !all_text(&types) {
-                    return Err(error_at(span, "invalid arguments for `matches`".into(), form()));
+                    return Err(error_at(span, t!(cel_invalid_arguments, name), form()));
                 }
                 return self.matches(span, args);
             }
@@ -562,33 +539,33 @@ impl Checker<'_> {
                 (function, !method && matches!(types.len(), 1 | 2) && all_text(&types), Type::Number)
             }
             "load" if !matches!(self.scope, Scope::Scenario | Scope::Period) => {
-                let message = "`load` is only available in a scenario's expectations and measures".into();
-                return Err(error_at(span, message, Some("use `requests` for the totals of all loads".into())));
+                let message = t!(cel_load_scope);
+                return Err(error_at(span, message, Some(t!(cel_load_scope_help))));
             }
             "load" => (Function::Requests, !method && types.len() == 1 && all_text(&types), Type::Object(&REQUESTS)),
             "ran" => (Function::Ran, !method && types.len() == 1 && all_text(&types), Type::Bool),
             "refused" => (Function::Refused, !method && types.len() == 2 && all_text(&types), Type::Bool),
             "kept" => (Function::Kept, !method && types.len() == 2 && all_text(&types), Type::Bool),
             "printed" => (Function::Printed, !method && types.len() == 2 && all_text(&types), Type::Bool),
-            _ => return Err(error_at(span, format!("`{name}` is called in the wrong form"), form())),
+            _ => return Err(error_at(span, t!(cel_wrong_form, name), form())),
         };
         if !fits {
-            return Err(error_at(span, format!("invalid arguments for `{name}`"), form()));
+            return Err(error_at(span, t!(cel_invalid_arguments, name), form()));
         }
         Ok((Node { kind: Kind::Call(function, args), span }, result_type))
     }
 
     fn matches(&self, span: Range, mut args: Vec<Node>) -> Checked {
         let (Some(pattern), Some(text)) = (args.pop(), args.pop()) else {
-            return Err(error_at(span, "`matches` takes a string and a pattern".into(), None));
+            return Err(error_at(span, t!(cel_matches_arguments), None));
         };
         let Kind::Literal(Value::Text(pattern_text)) = &pattern.kind else {
-            let help = Some("use text.matches(\"pattern\")".to_string());
-            return Err(error_at(pattern.span, "the pattern of `matches` must be a string literal".into(), help));
+            let help = Some(t!(cel_use, form = "text.matches(\"pattern\")"));
+            return Err(error_at(pattern.span, t!(cel_computed_pattern), help));
         };
         match RegexBuilder::new(pattern_text).size_limit(1 << 20).dfa_size_limit(1 << 20).build() {
             Ok(regex) => Ok((Node { kind: Kind::Matches(Box::new(text), regex), span }, Type::Bool)),
-            Err(_) => Err(error_at(pattern.span, "invalid regular expression".into(), None)),
+            Err(_) => Err(error_at(pattern.span, t!(cel_invalid_pattern), None)),
         }
     }
 }

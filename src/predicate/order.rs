@@ -2,12 +2,15 @@
 //!
 //! A key cannot read the time or the nodes, so it stays the same while a task waits.
 
+use super::parse::{error_at, reworded};
 use super::syntax::{Kind, Node, visit_children};
 use super::value::{Key, Value, double};
-use super::{ConditionError, check, evaluate};
+use super::{check, evaluate};
 use crate::engine::Duration;
+use crate::i18n::{self, t};
 use crate::observe::Kind::{Double, Labels, Text};
 use crate::observe::{self, Field, Object};
+use crate::shell::LocatedError;
 use crate::swarm::object::{Service, Task};
 use crate::swarm::scheduler::{MAX_SCORE_TERMS, SortKey};
 use std::cell::Cell;
@@ -97,8 +100,8 @@ fn input_of(node: &Node, task: &Task, service: &Service) -> Option<Result<Value,
     }
 }
 
-fn wrong_length() -> String {
-    format!("a sort key must be a number, or a list of 1 to {MAX_SCORE_TERMS} numbers")
+fn wrong_length() -> i18n::Text {
+    t!(cel_sort_key_length, limit = MAX_SCORE_TERMS)
 }
 
 fn first_macro(node: &Node) -> Option<&Node> {
@@ -111,12 +114,12 @@ fn first_macro(node: &Node) -> Option<&Node> {
 }
 
 /// Adapts the parser's messages, which are written for conditions and scores.
-fn reworded(mut error: ConditionError) -> ConditionError {
-    for (old, new) in [("the condition", "the sort key"), ("of condition", "of sort key"), ("a score", "a sort key")] {
-        error.message = error.message.replace(old, new);
-    }
-    if error.help.as_ref().is_none_or(|help| help.contains("raft.quorum") || help.contains("node")) {
-        error.help = Some("a sort key is a CEL expression over `task`, such as task.cpu * task.lifetime".into());
+fn adapted(mut error: LocatedError) -> LocatedError {
+    let nouns = &[("the condition", "the sort key"), ("of condition", "of sort key"), ("a score", "a sort key")];
+    error.message = reworded(error.message, nouns);
+    let help = error.help.as_ref().map(ToString::to_string);
+    if help.is_none_or(|help| help.contains("raft.quorum") || help.contains("node")) {
+        error.help = Some(t!(cel_sort_key_example));
     }
     error
 }
@@ -129,15 +132,15 @@ pub(crate) struct OrderExpression {
 }
 
 impl OrderExpression {
-    pub(crate) fn parse(source: &str) -> Result<Self, ConditionError> {
-        let tree = check::check_score(source, &[(TASK.name, &TASK)]).map_err(reworded)?;
+    pub(crate) fn parse(source: &str) -> Result<Self, LocatedError> {
+        let tree = check::check_score(source, &[(TASK.name, &TASK)]).map_err(adapted)?;
         if let Some(node) = first_macro(&tree) {
-            let message = "a sort key cannot iterate over a list or map".into();
-            let help = Some("test for a label with has(task.labels.KEY)".into());
-            return Err(ConditionError { span: node.span, message, help });
+            let message = t!(cel_sort_key_macro);
+            let help = Some(t!(cel_sort_key_macro_help));
+            return Err(error_at(node.span, message, help));
         }
         if matches!(&tree.kind, Kind::List(terms) if !(1..=MAX_SCORE_TERMS).contains(&terms.len())) {
-            return Err(ConditionError { span: tree.span, message: wrong_length(), help: None });
+            return Err(error_at(tree.span, wrong_length(), None));
         }
         Ok(Self { source: source.trim().to_owned(), tree })
     }
@@ -162,7 +165,7 @@ impl SortKey for OrderExpression {
         let value = value?;
         let terms = if let Value::List(terms) = &value { terms.as_slice() } else { std::slice::from_ref(&value) };
         if !(1..=MAX_SCORE_TERMS).contains(&terms.len()) {
-            return Err(wrong_length());
+            return Err(wrong_length().to_string());
         }
         if let Some(term) = terms.iter().find(|term| double(term).is_nan()) {
             return Err(format!("{} is not a number", term.display()));

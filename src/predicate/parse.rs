@@ -7,28 +7,32 @@ use cel::common::ast::{EntryExpr, Expr, IdedExpr, SourceInfo};
 use std::collections::BTreeMap;
 
 use super::syntax::Range;
-use super::{ConditionError, MAX_CONDITION_BYTES, MAX_CONDITION_OPERATORS};
+use super::{MAX_CONDITION_BYTES, MAX_CONDITION_OPERATORS};
+use crate::i18n::{Text, t};
+use crate::shell::{LocatedError, Span};
 
-fn error(span: Range, message: impl Into<String>, help: Option<&str>) -> ConditionError {
-    ConditionError { span, message: message.into(), help: help.map(str::to_string) }
+pub(super) fn error_at((start, end): Range, message: Text, help: Option<Text>) -> LocatedError {
+    LocatedError { help, ..LocatedError::new(Span::new(start, end), message) }
+}
+
+/// Replaces the English names of the kind of expression. Translations use a word that suits every kind.
+pub(super) fn reworded(message: Text, nouns: &'static [(&str, &str)]) -> Text {
+    Text::deferred(move |locale| nouns.iter().fold(message.render(locale), |text, (old, new)| text.replace(old, new)))
 }
 
 /// Returns the syntax tree and the source range of each node, by ID.
-pub(super) fn parse(source: &str) -> Result<(IdedExpr, BTreeMap<u64, Range>), ConditionError> {
+pub(super) fn parse(source: &str) -> Result<(IdedExpr, BTreeMap<u64, Range>), LocatedError> {
     if source.len() > MAX_CONDITION_BYTES {
-        let message = format!("the condition has {} bytes; at most {MAX_CONDITION_BYTES} are allowed", source.len());
-        return Err(error((0, 0), message, None));
+        let message = t!(cel_too_long, bytes = source.len(), limit = MAX_CONDITION_BYTES);
+        return Err(error_at((0, 0), message, None));
     }
     if source.trim().is_empty() {
-        return Err(error((0, source.len()), "the condition is empty", Some("for example: raft.quorum")));
+        return Err(error_at((0, source.len()), t!(cel_empty), Some(t!(cel_empty_help))));
     }
     let operators = outside_strings(source).filter(|(_, c)| ".[({?:!-+*/%<>=&|,".contains(*c)).count();
     if operators > MAX_CONDITION_OPERATORS {
-        let message = format!(
-            "the condition has {operators} operators, dots and brackets; at most {MAX_CONDITION_OPERATORS} are \
-             allowed"
-        );
-        return Err(error((0, source.len()), message, None));
+        let message = t!(cel_too_many_operators, operators, limit = MAX_CONDITION_OPERATORS);
+        return Err(error_at((0, source.len()), message, None));
     }
     let parser = cel::Env::default().with_optional_support(false).parser().max_recursion_depth(60);
     let (tree, info) = parser.parse_with_source_info(source).map_err(|errors| first_error(source, &errors))?;
@@ -64,9 +68,9 @@ fn outside_strings(source: &str) -> impl Iterator<Item = (usize, char)> {
 }
 
 /// Converts the parser's first error to a user-facing one.
-fn first_error(source: &str, errors: &cel::ParseErrors) -> ConditionError {
+fn first_error(source: &str, errors: &cel::ParseErrors) -> LocatedError {
     let Some(first) = errors.errors.first() else {
-        return error((0, source.len()), "invalid CEL expression", None);
+        return error_at((0, source.len()), t!(cel_invalid), None);
     };
     let line = usize::try_from(first.pos.0).unwrap_or(1).max(1);
     let column = usize::try_from(first.pos.1).unwrap_or(1).max(1);
@@ -79,39 +83,35 @@ fn first_error(source: &str, errors: &cel::ParseErrors) -> ConditionError {
     let span = (at, end);
     if source[at..].starts_with('=') || source[..at].ends_with('=') {
         let equals = if source[at..].starts_with('=') { (at, at + 1) } else { (at - 1, at) };
-        return error(equals, "`=` is not an operator", Some("use `==` to compare"));
+        return error_at(equals, t!(cel_assignment), Some(t!(cel_assignment_help)));
     }
     if quoted == "<EOF>" || at >= source.trim_end().len() {
-        return error((at, at), "unexpected end of condition", Some("a value or a closing bracket is missing"));
+        return error_at((at, at), t!(cel_unfinished), Some(t!(cel_unfinished_help)));
     }
     let letters = source[at..].bytes().take_while(|byte| byte.is_ascii_alphanumeric() || *byte == b'_').count();
     let word = (at, at + letters.max(width));
     if first.msg.contains("reserved identifier") {
-        let message = format!("`{}` is a reserved word in CEL", &source[word.0..word.1]);
-        return error(word, message, Some("use a conditional as CONDITION ? A : B"));
+        let message = t!(cel_reserved, word = source[word.0..word.1]);
+        return error_at(word, message, Some(t!(cel_reserved_help)));
     }
     if first.msg.contains("literal") {
-        return error(word, "invalid or out-of-range literal", None);
+        return error_at(word, t!(cel_invalid_literal), None);
     }
     if source[at..].starts_with(['"', '\'']) {
-        return error((at, at + 1), "unterminated string", Some("add the closing quote on the same line"));
+        return error_at((at, at + 1), t!(cel_unterminated_string), Some(t!(cel_unterminated_string_help)));
     }
     let help = match &source[at..end] {
-        "and" => Some("use `&&`"),
-        "or" => Some("use `||`"),
-        "not" => Some("use `!`"),
+        "and" => Some(t!(cel_use, form = "`&&`")),
+        "or" => Some(t!(cel_use, form = "`||`")),
+        "not" => Some(t!(cel_use, form = "`!`")),
         "`" | "?" => None,
-        _ => Some("expected a CEL expression, such as services[\"web\"].running == 6 && raft.quorum"),
+        _ => Some(t!(cel_example)),
     };
     if first.msg.contains("recursion") || first.msg.contains("Recursion") || first.msg == "UNKNOWN" {
-        return error(
-            (0, source.len()),
-            "the condition is nested too deeply",
-            Some("use at most 60 levels of nesting"),
-        );
+        return error_at((0, source.len()), t!(cel_too_deep), Some(t!(cel_too_deep_help)));
     }
     let text = &source[at..end];
-    error(span, format!("unexpected `{text}`"), help)
+    error_at(span, t!(syntax_unexpected, word = text), help)
 }
 
 /// Computes a node's full source range from its own token, which is all that the crate keeps, and its children.

@@ -4,6 +4,7 @@ use super::evaluate::{Evaluator, Result};
 use super::syntax::{Kind, Node};
 use super::types::Type;
 use super::value::{Key, Value};
+use crate::i18n::{self, t};
 use crate::observe::live::NO_LEADER;
 use crate::observe::{Root, View, inspect, storage};
 use crate::swarm::world::World;
@@ -61,7 +62,7 @@ impl Query {
     }
 
     /// The type of its result, or what is wrong with the arguments.
-    pub(super) fn check(self, args: &[Node], types: &[Type]) -> Result<Type> {
+    pub(super) fn check(self, args: &[Node], types: &[Type]) -> std::result::Result<Type, i18n::Text> {
         use Type::{Any, Text};
         match (self, types) {
             (Self::Inspect, [Text | Any]) => one_of(&args[0], &["swarm"]).and(Ok(Any)),
@@ -72,7 +73,7 @@ impl Query {
             (Self::Listed, [Text | Any]) => Ok(Type::Bool),
             (Self::Latest | Self::Started, [Text | Any]) => Ok(Type::Number),
             (Self::After, [Text | Any, value]) => Ok(value.clone()),
-            _ => Err("invalid arguments for this function".into()),
+            _ => Err(t!(cel_invalid_query)),
         }
     }
 
@@ -120,10 +121,10 @@ impl Evaluator<'_> {
     }
 }
 
-fn one_of(argument: &Node, allowed: &[&str]) -> Result<()> {
+fn one_of(argument: &Node, allowed: &[&str]) -> std::result::Result<(), i18n::Text> {
     match &argument.kind {
         Kind::Literal(Value::Text(text)) if !allowed.contains(&&**text) => {
-            Err(format!("expected one of {allowed:?}, found {text:?}"))
+            Err(t!(cel_not_one_of, allowed = format!("{allowed:?}"), found = format!("{text:?}")))
         }
         _ => Ok(()),
     }

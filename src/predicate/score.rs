@@ -3,11 +3,14 @@
 //! Only checked integer arithmetic and the four basic IEEE 754 operations are available, so a score is the same on every
 //! machine. Resources are doubles, so that `node.cpu_reserved / node.cpu` is not truncated to zero.
 
+use super::parse::{error_at, reworded};
 use super::syntax::{Kind, Node, Operator, visit_children};
 use super::value::{Key, Value, double};
-use super::{ConditionError, check, evaluate};
+use super::{check, evaluate};
+use crate::i18n::{self, t};
 use crate::observe::Kind::{Double, Int, IntOrNull, Labels, Text};
 use crate::observe::{self, Field, Object};
+use crate::shell::LocatedError;
 use crate::swarm::object::Generic;
 use crate::swarm::scheduler::{CountBy, MAX_SCORE_TERMS, ScoreInput, Scorer};
 use std::sync::Arc;
@@ -196,12 +199,12 @@ pub(crate) struct Score {
 }
 
 impl Score {
-    pub(crate) fn parse(source: &str) -> Result<Self, ConditionError> {
-        let tree = check::check_score(source, &[(NODE.name, &NODE), (TASK.name, &TASK)]).map_err(reworded)?;
+    pub(crate) fn parse(source: &str) -> Result<Self, LocatedError> {
+        let tree = check::check_score(source, &[(NODE.name, &NODE), (TASK.name, &TASK)]).map_err(adapted)?;
         let mut generic_kinds = Vec::new();
         check_parts(&tree, &mut generic_kinds)?;
         if matches!(&tree.kind, Kind::List(terms) if !(1..=MAX_SCORE_TERMS).contains(&terms.len())) {
-            return Err(ConditionError { span: tree.span, message: wrong_length(), help: None });
+            return Err(error_at(tree.span, wrong_length(), None));
         }
         let reads_zone_replicas = source.contains("zone_replicas");
         let terms = match &tree.kind {
@@ -216,44 +219,40 @@ impl Score {
 }
 
 /// Adapts the parser's messages, which are written for conditions.
-fn reworded(mut error: ConditionError) -> ConditionError {
-    error.message = error.message.replace("the condition", "the score").replace("of condition", "of score");
-    if error.help.as_ref().is_some_and(|help| help.contains("raft.quorum")) {
-        error.help = Some("a score is a CEL expression, such as node.cpu - node.cpu_reserved".into());
+fn adapted(mut error: LocatedError) -> LocatedError {
+    error.message = reworded(error.message, &[("the condition", "the score"), ("of condition", "of score")]);
+    if error.help.as_ref().is_some_and(|help| help.to_string().contains("raft.quorum")) {
+        error.help = Some(t!(cel_score_example));
     }
     error
 }
 
-fn wrong_length() -> String {
-    format!("a score must be a number, or a list of 1 to {MAX_SCORE_TERMS} numbers")
+fn wrong_length() -> i18n::Text {
+    t!(cel_score_length, limit = MAX_SCORE_TERMS)
 }
 
 /// Rejects macros, which keeps the cost per node linear in the source, and constant parts that always fail. Returns
 /// whether `node` is constant, and collects the kinds of generic resource that it reads.
-fn check_parts(node: &Node, kinds: &mut Vec<Arc<str>>) -> Result<bool, ConditionError> {
+fn check_parts(node: &Node, kinds: &mut Vec<Arc<str>>) -> Result<bool, LocatedError> {
     if let Some((_, _, kind)) = generic_access(node) {
         kinds.push(kind.clone());
         return Ok(false);
     }
     if let Some((object, field)) = field_access(node).filter(|(_, field)| field.starts_with("generic")) {
-        let help = Some(format!("use {0}.{field}.gpu or {0}.{field}[\"NVIDIA-GPU\"]", object.name));
-        return Err(ConditionError { span: node.span, message: format!("`{field}` needs the kind of resource"), help });
+        let help = Some(t!(cel_no_resource_kind_help, owner = object.name, field));
+        return Err(error_at(node.span, t!(cel_no_resource_kind, field), help));
     }
     // A key that fails is evaluated twice, so nested keys would take exponential time.
     if let Kind::Index(of, key) = &node.kind
         && counts_access(of).is_some()
         && reads_counts(key)
     {
-        let help = Some("use a name or a label, as in node.services[task.labels.near]".into());
-        return Err(ConditionError { span: key.span, message: "this key cannot depend on a task count".into(), help });
+        let help = Some(t!(cel_counted_key_help));
+        return Err(error_at(key.span, t!(cel_counted_key), help));
     }
     if let Kind::Macro { .. } = node.kind {
-        let help = Some("test for a label with has(node.labels.KEY)".into());
-        return Err(ConditionError {
-            span: node.span,
-            message: "a score cannot iterate over a list or map".into(),
-            help,
-        });
+        let help = Some(t!(cel_score_macro_help));
+        return Err(error_at(node.span, t!(cel_score_macro), help));
     }
     let mut parts = Vec::new();
     visit_children(node, &mut |part| parts.push(part));
@@ -262,7 +261,7 @@ fn check_parts(node: &Node, kinds: &mut Vec<Arc<str>>) -> Result<bool, Condition
         constant &= check_parts(part, kinds)?;
     }
     match constant.then(|| evaluate::with_variables(node, Vec::new())) {
-        Some(Err(message)) => Err(ConditionError { span: node.span, message, help: None }),
+        Some(Err(message)) => Err(error_at(node.span, message.into(), None)),
         _ => Ok(constant),
     }
 }
@@ -296,7 +295,7 @@ impl Scorer for Score {
         let value = evaluate::with_inputs(&self.tree, &|node| input_of(node, input))?;
         let terms = if let Value::List(terms) = &value { terms.as_slice() } else { std::slice::from_ref(&value) };
         if !(1..=MAX_SCORE_TERMS).contains(&terms.len()) {
-            return Err(wrong_length());
+            return Err(wrong_length().to_string());
         }
         if let Some(term) = terms.iter().find(|term| !double(term).is_finite()) {
             return Err(format!("{} is not a finite number", term.display()));

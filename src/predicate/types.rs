@@ -1,5 +1,6 @@
 //! The static types of expressions.
 
+use crate::i18n::{Text, t};
 use crate::observe::{self, Object};
 
 /// The static type of an expression.
@@ -32,17 +33,17 @@ impl Type {
     }
 
     /// The type's name with an article, for error messages.
-    pub(super) fn noun(&self) -> String {
+    pub(super) fn noun(&self) -> Text {
         match self {
-            Self::Any => "a value".into(),
+            Self::Any => t!(cel_value),
             Self::Null => "null".into(),
-            Self::Bool => "a bool".into(),
-            Self::Number => "a number".into(),
-            Self::Text => "a string".into(),
-            Self::List(_) => "a list".into(),
-            Self::Map(_) => "a map".into(),
+            Self::Bool => t!(cel_bool),
+            Self::Number => t!(cel_number),
+            Self::Text => t!(cel_string),
+            Self::List(_) => t!(cel_list),
+            Self::Map(_) => t!(cel_map),
             Self::Object(object) => with_article(object.name),
-            Self::ObjectList(object, _) => format!("a list of {}s", object.name),
+            Self::ObjectList(object, _) => t!(cel_objects, name = object.name),
         }
     }
 
@@ -56,11 +57,11 @@ impl Type {
     }
 }
 
-pub(super) fn with_article(name: &str) -> String {
+fn with_article(name: &str) -> Text {
     // This object is a singleton, so use its root's name.
     if name == "consensus" {
         return "`raft`".into();
     }
     let article = if name.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
-    format!("{article} {name}")
+    t!(cel_object, article, name)
 }

@@ -396,7 +396,7 @@ impl CommandChecker<'_, '_> {
 
     /// Parses and checks the commands of a step.
     fn lines(&self, run: &SpannedText) -> Option<Arc<List>> {
-        match shell::parse_script(&run.text) {
+        match shell::parse_script(&run.text).map_err(shell::ShellError::from) {
             Ok(list) => {
                 self.check_list(run, &list);
                 if list.items.is_empty() {

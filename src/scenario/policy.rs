@@ -41,7 +41,7 @@ fn built_in(name: SpannedText) -> Result<String, Problem> {
 
 fn custom(name: Option<SpannedText>, score: &SpannedText) -> Result<String, Problem> {
     if let Some(name) = &name {
-        check_name(&name.text).map_err(|message| Problem::new(name.range(0, name.text.len()), message))?;
+        check_name(&name.text).map_err(|message| Problem::new(name.range(0, name.text.len()), message.to_string()))?;
     }
     score_line(name.as_ref().map_or("custom", |name| &name.text), &score.text).map_err(|error| {
         let problem = Problem::new(score.range(error.span.0, error.span.1), error.message).label("in this score");
@@ -57,7 +57,9 @@ fn queue_line(table: &Table) -> Option<Result<String, Problem>> {
     }
     Some(order.unwrap_or(Ok(QueueOrder::Off)).and_then(|order| match blocking_order(order) {
         Ok(order) => Ok(order.command()),
-        Err(message) => Err(Problem::new(table.span_of("blocking"), message).help("set queue = \"first-come\"")),
+        Err(message) => {
+            Err(Problem::new(table.span_of("blocking"), message.to_string()).help("set queue = \"first-come\""))
+        }
     }))
 }
 
@@ -67,7 +69,7 @@ fn queue_order(order: &SpannedText) -> Result<QueueOrder, Problem> {
         return Ok(order);
     }
     if order.text.chars().all(|c| c.is_alphabetic() || "-_ ".contains(c)) {
-        let problem = Problem::new(order.range(0, order.text.len()), unknown_order(&order.text));
+        let problem = Problem::new(order.range(0, order.text.len()), unknown_order(&order.text).to_string());
         return Err(problem.label("not recognised").help("or write a sort key, such as \"task.cpu * task.lifetime\""));
     }
     order_of(&order.text).map_err(|error| {
@@ -81,7 +83,7 @@ fn rebalancer(arguments: &SpannedText) -> Result<String, Problem> {
     let line = COMMAND.to_owned() + &arguments.text.replace(['\n', '\r'], " ");
     parse_command(&line).map(|_| line).map_err(|error| {
         let [start, end] = [error.span.start, error.span.end].map(|at| at.saturating_sub(COMMAND.len()));
-        Problem::new(arguments.range(start, end), error.message)
+        Problem::new(arguments.range(start, end), error.message.to_string())
             .help("use \"off\", \"on-join\" or \"every=30s budget=2\"")
     })
 }

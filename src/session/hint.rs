@@ -9,18 +9,6 @@ use crate::docker::{self, Objects};
 use crate::i18n::{Text, t};
 use crate::observe::nearest;
 
-/// Commands that users expect but that do not exist, with their replacements.
-const REPLACEMENTS: [(&str, &str); 5] = [
-    ("compose", "the Compose plugin is not installed; deploy a Compose file with `docker stack deploy -c FILE NAME`"),
-    ("node info", "`docker node ls` lists the nodes, `docker node inspect --pretty NODE` describes one"),
-    (
-        "service start",
-        "a service starts when it is created; set its replica count with `docker service scale SERVICE=N`",
-    ),
-    ("service stop", "`docker service scale SERVICE=0` stops all tasks and keeps the service"),
-    ("service restart", "`docker service update --force SERVICE` replaces all tasks"),
-];
-
 /// "Not found" errors, as (prefix, suffix, kinds of object).
 const NOT_FOUND_ERRORS: [(&str, &str, &[Objects]); 12] = [
     ("no such service: ", "", &[Objects::Services]),
@@ -90,8 +78,12 @@ pub(super) fn not_simulated_hint(program: &str, is_restricted: bool) -> Option<T
 }
 
 impl Session {
-    /// A hint for a terminal's last Docker command, if it failed on an unknown word.
+    /// A hint in English for a terminal's last Docker command, if it failed on an unknown word.
     pub fn hint(&self, id: TerminalId) -> Option<String> {
+        self.docker_hint(id).map(|hint| hint.to_string())
+    }
+
+    pub(crate) fn docker_hint(&self, id: TerminalId) -> Option<Text> {
         let terminal = self.terminal(id);
         let failed = terminal.failed.as_ref()?;
         hint(&failed.args, &failed.stderr, &|kinds| {
@@ -101,7 +93,7 @@ impl Session {
     }
 }
 
-fn hint(args: &[String], stderr: &str, names: &dyn Fn(&[Objects]) -> Vec<String>) -> Option<String> {
+fn hint(args: &[String], stderr: &str, names: &dyn Fn(&[Objects]) -> Vec<String>) -> Option<Text> {
     stderr.lines().find_map(|line| {
         command_hint(args, line)
             .or_else(|| flag_hint(args, line))
@@ -116,19 +108,31 @@ pub(super) fn candidates(before: &[&str], last: &str) -> Vec<String> {
 }
 
 /// Suggests the command line with one word replaced.
-fn suggest_replacement(args: &[String], wrong: &str, right: &str) -> String {
+fn suggest_replacement(args: &[String], wrong: &str, right: &str) -> Text {
     let words = args.iter().map(|word| match word {
         word if word == wrong => right.to_owned(),
         word if word.is_empty() || word.contains([' ', '"', '$', '|', ';']) => format!("'{word}'"),
         word => word.clone(),
     });
-    format!("did you mean `docker {}`?", words.collect::<Vec<_>>().join(" "))
+    t!(suggest_command, command = format!("docker {}", words.collect::<Vec<_>>().join(" ")))
 }
 
-fn command_hint(args: &[String], line: &str) -> Option<String> {
+/// What to use instead of a command that users expect but that does not exist.
+fn alternative(command: &str) -> Option<Text> {
+    Some(match command {
+        "compose" => t!(suggest_no_compose),
+        "node info" => t!(suggest_no_node_info),
+        "service start" => t!(suggest_no_service_start),
+        "service stop" => t!(suggest_no_service_stop),
+        "service restart" => t!(suggest_no_service_restart),
+        _ => return None,
+    })
+}
+
+fn command_hint(args: &[String], line: &str) -> Option<Text> {
     let unknown = line.strip_prefix("docker: unknown command: docker ")?;
-    if let Some((_, text)) = REPLACEMENTS.iter().find(|(old, _)| *old == unknown) {
-        return Some((*text).to_owned());
+    if let Some(text) = alternative(unknown) {
+        return Some(text);
     }
     let (before, wrong) = unknown.rsplit_once(' ').map_or((None, unknown), |(group, word)| (Some(group), word));
     let commands = candidates(before.as_slice(), "");
@@ -138,7 +142,7 @@ fn command_hint(args: &[String], line: &str) -> Option<String> {
     // Try the word as a subcommand: `docker deploy`, `docker scale`.
     let groups = ["service", "stack", "swarm", "node", "network", "secret", "config"];
     let group = groups.into_iter().find(|group| candidates(&[group], "").iter().any(|word| word == wrong))?;
-    Some(format!("did you mean `docker {group} {wrong}`?"))
+    Some(t!(suggest_command, command = format!("docker {group} {wrong}")))
 }
 
 /// The subcommand words, without their arguments.
@@ -150,7 +154,7 @@ fn command_path(args: &[String]) -> Vec<&str> {
     }
 }
 
-fn flag_hint(args: &[String], line: &str) -> Option<String> {
+fn flag_hint(args: &[String], line: &str) -> Option<Text> {
     let wrong = match line.strip_prefix("unknown flag: ") {
         Some(flag) => flag,
         // A long flag with one dash, such as `-replicas 3`.
@@ -164,7 +168,7 @@ fn flag_hint(args: &[String], line: &str) -> Option<String> {
 }
 
 /// Suggests the missing dashes of flags, as in `docker network create driver overlay web`.
-fn missing_dashes_hint(args: &[String], line: &str) -> Option<String> {
+fn missing_dashes_hint(args: &[String], line: &str) -> Option<Text> {
     if !line.starts_with("docker: '") || !line.contains("' requires ") {
         return None;
     }
@@ -174,10 +178,10 @@ fn missing_dashes_hint(args: &[String], line: &str) -> Option<String> {
     let rest = &args[path.len()..];
     let words = rest.iter().map(|word| if bare(word) { format!("--{word}") } else { word.clone() });
     let line = path.iter().map(|&word| word.to_owned()).chain(words).collect::<Vec<_>>().join(" ");
-    rest.iter().any(bare).then(|| format!("did you mean `docker {line}`?"))
+    rest.iter().any(bare).then(|| t!(suggest_command, command = format!("docker {line}")))
 }
 
-fn name_hint(args: &[String], line: &str, names: &dyn Fn(&[Objects]) -> Vec<String>) -> Option<String> {
+fn name_hint(args: &[String], line: &str, names: &dyn Fn(&[Objects]) -> Vec<String>) -> Option<Text> {
     let (wrong, kind) = NOT_FOUND_ERRORS.iter().find_map(|(begin, end, kind)| {
         let name = line.strip_prefix(begin)?.strip_suffix(end)?;
         (!name.contains(' ')).then_some((name, *kind))
@@ -197,6 +201,7 @@ mod tests {
             [Objects::Services] => vec!["timecheck".into(), "web".into()],
             _ => Vec::new(),
         })
+        .map(|hint| hint.to_string())
     }
 
     #[test]

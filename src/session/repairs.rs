@@ -138,7 +138,7 @@ impl Session {
                 self.log_completion(id);
             }
             self.log_start(id, repair.split(' ').map(str::to_owned).collect());
-            match parse_command(repair).map_err(|error| error.to_string())? {
+            match parse_command(repair).map_err(|error| error.summary())? {
                 LabCommand::Verb(verb) => self.verb(id, &verb, text),
                 LabCommand::Links(groups, change) => self.change_links(id, &groups, &change, text),
                 LabCommand::ClockOk(host) => self.restore_clock(id, &host, text),

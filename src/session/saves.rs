@@ -1,5 +1,6 @@
 //! What `save` asks a front end to write: the recording, or a file of a host.
 
+use super::file_error::file_error;
 use super::folder::kinds::is_stand_in;
 use super::folder::{printable, split};
 use super::{Session, TerminalId};
@@ -68,7 +69,9 @@ impl Session {
         if self.world.host(host).engine.paths.has_folder(&absolute) {
             return Err(t!(export_is_folder, path));
         }
-        let content = self.read_for_client(host, &absolute).map_err(|reason| t!(export_unreadable, path, reason))?;
+        let content = self
+            .read_for_client(host, &absolute)
+            .map_err(|reason| t!(export_unreadable, path, reason = file_error(&reason)))?;
         if is_stand_in(&content) {
             return Err(t!(export_is_stand_in, path));
         }

@@ -8,6 +8,7 @@ use crate::predicate::ConditionError;
 use crate::predicate::order::OrderExpression;
 use crate::predicate::score::Score;
 use crate::shell::syntax::Kind;
+use crate::shell::{LocatedError, Span};
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::scheduler::{QueueOrder, Strategy};
 use crate::swarm::store::Key;
@@ -34,17 +35,17 @@ const MAX_NAME_CHARS: usize = 40;
 /// # Errors
 /// The span refers to `source`, and is `(0, 0)` for an invalid name.
 pub fn score_line(name: &str, source: &str) -> Result<String, ConditionError> {
-    check_name(name).map_err(|message| ConditionError { span: (0, 0), message, help: None })?;
+    check_name(name).map_err(|message| LocatedError::new(Span::default(), message))?;
     Ok(format!("policy {name} = {}", on_one_line(source, Score::parse)?))
 }
 
 /// Checks a sort key from a file, and returns its queue order.
 pub(crate) fn order_of(source: &str) -> Result<QueueOrder, ConditionError> {
-    custom_order("custom", &on_one_line(source, OrderExpression::parse)?)
+    Ok(custom_order("custom", &on_one_line(source, OrderExpression::parse)?)?)
 }
 
 /// Checks an expression with `parse`, and removes its comments and line breaks.
-fn on_one_line<T>(source: &str, parse: fn(&str) -> Result<T, ConditionError>) -> Result<String, ConditionError> {
+fn on_one_line<T>(source: &str, parse: fn(&str) -> Result<T, LocatedError>) -> Result<String, ConditionError> {
     let mut blanked = String::new();
     let mut lines = Vec::new();
     // Comments and the byte order mark become blanks of the same length, so that error positions stay right.
@@ -83,31 +84,29 @@ fn without_comment(line: &str) -> &str {
 }
 
 /// Checks the name of a user-defined policy.
-pub(crate) fn check_name(name: &str) -> Result<(), String> {
+pub(crate) fn check_name(name: &str) -> Result<(), Text> {
     if POLICIES.contains(&name) {
-        return Err(format!("`{name}` is a built-in policy; give your score another name"));
+        return Err(t!(argument_built_in_policy, name));
     }
     check_spelling(name)
 }
 
-pub(super) fn check_order_name(name: &str) -> Result<(), String> {
+pub(super) fn check_order_name(name: &str) -> Result<(), Text> {
     if QueueOrder::names().any(|other| other == name) {
-        return Err(format!("`{name}` is a built-in queue order; give yours another name"));
+        return Err(t!(argument_built_in_order, name));
     }
     check_spelling(name)
 }
 
-fn check_spelling(name: &str) -> Result<(), String> {
+fn check_spelling(name: &str) -> Result<(), Text> {
     let plain = name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
     if !plain || !(1..=MAX_NAME_CHARS).contains(&name.chars().count()) {
-        return Err(format!(
-            "a policy name has 1 to {MAX_NAME_CHARS} letters, digits, `-`, `_` or `.`; found {name:?}"
-        ));
+        return Err(t!(argument_invalid_policy_name, limit = MAX_NAME_CHARS, found = format!("{name:?}")));
     }
     Ok(())
 }
 
-pub(super) fn custom(name: &str, source: &str) -> Result<Strategy, ConditionError> {
+pub(super) fn custom(name: &str, source: &str) -> Result<Strategy, LocatedError> {
     Ok(Strategy::Custom {
         name: name.into(),
         scorer: Arc::new(Score::parse(source)?),
@@ -116,7 +115,7 @@ pub(super) fn custom(name: &str, source: &str) -> Result<Strategy, ConditionErro
     })
 }
 
-pub(super) fn custom_order(name: &str, source: &str) -> Result<QueueOrder, ConditionError> {
+pub(super) fn custom_order(name: &str, source: &str) -> Result<QueueOrder, LocatedError> {
     Ok(QueueOrder::By { name: name.into(), key: Arc::new(OrderExpression::parse(source)?), is_blocking: false })
 }
 
@@ -130,12 +129,12 @@ pub(crate) fn named_order(name: &str) -> Option<QueueOrder> {
 }
 
 /// Makes an order blocking.
-pub(crate) fn blocking_order(order: QueueOrder) -> Result<QueueOrder, String> {
-    order.blocking().ok_or_else(|| format!("`{}` needs a queue order, such as first-come", QueueOrder::BLOCKING))
+pub(crate) fn blocking_order(order: QueueOrder) -> Result<QueueOrder, Text> {
+    order.blocking().ok_or_else(|| t!(argument_no_order, word = QueueOrder::BLOCKING))
 }
 
-pub(crate) fn unknown_order(name: &str) -> String {
-    format!("unknown queue order `{name}`; expected one of {}", Vec::from_iter(QueueOrder::names()).join(", "))
+pub(crate) fn unknown_order(name: &str) -> Text {
+    t!(argument_unknown_order, names = Vec::from_iter(QueueOrder::names()).join(", "), name)
 }
 
 impl Session {

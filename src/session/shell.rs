@@ -18,10 +18,13 @@ pub mod verb;
 pub use self::{NETWORK_CLIENTS as ASKERS, is_complete as is_whole};
 #[allow(deprecated)]
 pub use crate::compat::shell::{Dialect, expand, filter, parse, syntax, syntax::*};
+pub(crate) use crate::shell::LocatedError;
 pub use crate::shell::{ShellError, Span, line_and_column};
 pub use cursor::{AtCursor, at_cursor};
 pub use parser::check_syntax;
-pub(crate) use parser::{LAB, grammar, join_lines, lab_command, may_define, parse_earlier_script, parse_script};
+pub(crate) use parser::{
+    LAB, grammar, join_lines, lab_command, may_define, parse_earlier_script, parse_script, syntax_report,
+};
 pub(crate) use verb::LabCommand;
 pub use verb::Verb;
 

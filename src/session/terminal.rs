@@ -2,7 +2,7 @@
 
 use super::interpreter::login;
 use super::output::Output;
-use super::shell::ShellError;
+use super::shell::LocatedError;
 use crate::docker::{Client, PreparedCommand, PromptKind};
 use crate::engine::{EventId, Time};
 use crate::i18n::{Text, t};
@@ -326,7 +326,7 @@ impl Terminal {
         }
         thread_local! {
             // Every run of a sweep types the same lines.
-            static PARSED: Memo<String, Result<Arc<List>, ShellError>> = const { Memo::new() };
+            static PARSED: Memo<String, Result<Arc<List>, LocatedError>> = const { Memo::new() };
         }
         let parsed = if rules.faults_have_plain_names {
             PARSED.with(|memo| memo.parsed(source, || super::shell::parse_script(source)))
@@ -334,7 +334,7 @@ impl Terminal {
             super::shell::parse_earlier_script(source)
         };
         let list = parsed.unwrap_or_else(|error| {
-            self.announce(error.render(source).trim_end().into());
+            self.announce(error.report(source));
             Arc::default()
         });
         self.inputs.push_back(QueuedInput { index, list: Some(list), lines, prepared: None });

@@ -374,7 +374,7 @@ impl Timeline {
     ///
     /// Fails on a syntax error or an invalid timeline command, leaving the timeline unchanged.
     pub fn enter(&mut self, id: TerminalId, text: &str) -> Result<EnterOutcome, TravelError> {
-        let list = parse_script(text)?;
+        let list = parse_script(text).map_err(ShellError::from)?;
         if !self.is_read_only() {
             self.past_shell = None;
         }

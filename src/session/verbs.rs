@@ -1,5 +1,6 @@
 //! Executes lab commands against the world.
 
+use super::file_error::file_error;
 use super::host::{Context, ssh};
 use super::interpreter::{POLL, POLL_EVERY};
 use super::saves::Save;
@@ -60,7 +61,7 @@ impl Session {
                 self.note_write(id);
                 Ok(Some(if skip { t!(heartbeats_skipped) } else { t!(heartbeats_simulated) }.line()))
             }
-            Err(error) => Err(format!("{error}: {text}").into()),
+            Err(error) => Err(Text::join([error.summary(), text.into()], ": ")),
         };
         match result {
             Ok(Some(text)) => {
@@ -230,7 +231,7 @@ impl Session {
                     return Err(self.wait_too_long_error());
                 }
                 let limit = limit.unwrap_or(DEFAULT_WAIT_LIMIT);
-                let condition = Condition::parse(condition).map_err(|error| error.to_string())?;
+                let condition = Condition::of_wait(condition).map_err(|error| error.summary())?;
                 let reads_only_time = condition.roots().iter().eq([&Root::Time]);
                 if reads_only_time && condition.judge(&WorldView(&self.world)) == Verdict::True {
                     return Ok(Some(t!(wait_already_passed, now = self.world.now()).line()));
@@ -432,10 +433,7 @@ impl Session {
                 self.imports.set_origin(&path, &local);
                 self.note_write(id);
             }
-            Err(error) => {
-                terminal.print_err(&format!("swarmlab: {local}: {error}\n"));
-                terminal.status = 1;
-            }
+            Err(error) => terminal.reject(1, Text::join([local.into(), file_error(&error)], ": ")),
         }
     }
 

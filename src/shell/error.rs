@@ -1,5 +1,6 @@
 //! Source positions and syntax errors.
 
+use crate::i18n::{Text, t};
 use std::fmt;
 
 /// A range of bytes in the text that was parsed.
@@ -58,16 +59,6 @@ impl ShellError {
         Self { span, message: message.into(), help: None, incomplete: false }
     }
 
-    pub(crate) fn help(mut self, help: impl Into<String>) -> Self {
-        self.help = Some(help.into());
-        self
-    }
-
-    pub(crate) fn incomplete(mut self) -> Self {
-        self.incomplete = true;
-        self
-    }
-
     /// The same error in a text that begins `by` bytes later.
     pub fn shifted(mut self, by: usize) -> Self {
         self.span = self.span.shifted(by);
@@ -89,42 +80,100 @@ impl ShellError {
     /// );
     /// ```
     pub fn render(&self, source: &str) -> String {
-        match source.trim_end_matches('\n').contains('\n') {
-            true => self.render_from(source, 1),
-            false => self.excerpt(source, String::new()),
-        }
+        self.located().report(source).line().to_string()
     }
 
     /// The same for a part of a longer text: `source` begins at its line number `first`, and the line is always shown.
     pub fn render_from(&self, source: &str, first: usize) -> String {
-        let line = first + line_and_column(source, self.span.start).0 - 1;
-        self.excerpt(source, format!("line {line}, "))
+        self.located().report_from(source, first).line().to_string()
     }
 
-    fn excerpt(&self, source: &str, place: String) -> String {
-        let (line, column) = line_and_column(source, self.span.start);
-        let mut out = format!("{place}column {column}: {}\n", self.message);
-        let text = source.lines().nth(line - 1).unwrap_or("");
-        let width = source
-            .get(self.span.start..self.span.end.min(source.len()))
-            .map_or(1, |s| s.split('\n').next().unwrap_or("").chars().count())
-            .max(1);
-        out += &format!("  {text}\n  {}{}\n", " ".repeat(column - 1), "^".repeat(width));
-        if let Some(help) = &self.help {
-            out += &format!("  help: {help}\n");
-        }
-        out
+    fn located(&self) -> LocatedError {
+        let Self { span, message, help, incomplete } = self.clone();
+        LocatedError { span, message: message.into(), help: help.map(Text::from), incomplete }
     }
 }
 
 impl fmt::Display for ShellError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", self.message)?;
-        match &self.help {
-            Some(help) => write!(f, " ({help})"),
-            None => Ok(()),
-        }
+        write!(f, "{}", self.located().summary())
     }
 }
 
 impl std::error::Error for ShellError {}
+
+/// An error at a position in a command or an expression, whose language is not chosen yet. [`ShellError`] is its
+/// English form.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct LocatedError {
+    pub span: Span,
+    pub message: Text,
+    pub help: Option<Text>,
+    /// Whether more text could make it right.
+    pub incomplete: bool,
+}
+
+impl LocatedError {
+    pub(crate) fn new(span: Span, message: Text) -> Self {
+        Self { span, message, help: None, incomplete: false }
+    }
+
+    pub(crate) fn help(mut self, help: Text) -> Self {
+        self.help = Some(help);
+        self
+    }
+
+    pub(crate) fn incomplete(mut self) -> Self {
+        self.incomplete = true;
+        self
+    }
+
+    /// The same error in a text that begins `by` bytes later.
+    pub(crate) fn shifted(mut self, by: usize) -> Self {
+        self.span = self.span.shifted(by);
+        self
+    }
+
+    /// The message and the help in one line.
+    pub(crate) fn summary(&self) -> Text {
+        match &self.help {
+            Some(help) => t!(syntax_summary, message = self.message, help),
+            None => self.message.clone(),
+        }
+    }
+
+    /// The lines of [`ShellError::render`], without a final newline.
+    pub(crate) fn report(&self, source: &str) -> Text {
+        if source.trim_end_matches('\n').contains('\n') {
+            return self.report_from(source, 1);
+        }
+        let (_, column) = line_and_column(source, self.span.start);
+        self.excerpt(source, t!(syntax_at_column, column, message = self.message))
+    }
+
+    /// The lines of [`ShellError::render_from`], without a final newline.
+    pub(crate) fn report_from(&self, source: &str, first: usize) -> Text {
+        let (line, column) = line_and_column(source, self.span.start);
+        self.excerpt(source, t!(syntax_at_line, line = first + line - 1, column, message = self.message))
+    }
+
+    fn excerpt(&self, source: &str, heading: Text) -> Text {
+        let (line, column) = line_and_column(source, self.span.start);
+        let text = source.lines().nth(line - 1).unwrap_or("");
+        let width = source
+            .get(self.span.start..self.span.end.min(source.len()))
+            .map_or(1, |s| s.split('\n').next().unwrap_or("").chars().count())
+            .max(1);
+        let mark = " ".repeat(column - 1) + &"^".repeat(width);
+        let mut lines = vec![heading, text.into(), mark.into()];
+        lines.extend(self.help.as_ref().map(|help| t!(syntax_help, help)));
+        Text::Joined(lines, "\n  ")
+    }
+}
+
+impl From<LocatedError> for ShellError {
+    fn from(error: LocatedError) -> Self {
+        let LocatedError { span, message, help, incomplete } = error;
+        Self { span, message: message.to_string(), help: help.map(|help| help.to_string()), incomplete }
+    }
+}

@@ -374,7 +374,7 @@ impl Shell {
             parsed = super::parse(source, Grammar::default());
         }
         self.had_syntax_error |= parsed.is_err();
-        parsed.map_err(|error| self.refuse(2, error.render(source).trim_end().into())).ok()
+        parsed.map_err(|error| self.refuse(2, error.report(source))).ok()
     }
 }
 

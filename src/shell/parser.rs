@@ -13,11 +13,12 @@ use super::socket::TCP_PREFIX;
 use super::syntax::{
     Chain, Command, Kind, List, Mode, Piece, PieceKind, Pipeline, Redirect, Value, Word, is_declaration,
 };
-use super::{ShellError, Span};
+use super::{LocatedError, Span};
+use crate::i18n::{Text, t};
 use std::sync::Arc;
 
 /// Given the remaining source, its first word and whether a `)` would end it, returns the extent of a raw line.
-pub(crate) type RawLine = fn(&str, &str, bool) -> Result<Option<RawExtent>, ShellError>;
+pub(crate) type RawLine = fn(&str, &str, bool) -> Result<Option<RawExtent>, LocatedError>;
 
 /// The part of a source that a raw line takes.
 #[derive(Debug, Default, PartialEq)]
@@ -33,7 +34,7 @@ pub(crate) struct Grammar {
     /// Claims commands that have the owner's own syntax.
     pub raw_line: Option<RawLine>,
     /// Rejects `&` with this advice.
-    pub no_background: Option<&'static str>,
+    pub no_background: Option<fn() -> Text>,
     /// Accepts syntax that bash has and this shell lacks. It is reported only if its command runs, and syntax errors after
     /// it are still found.
     pub defers_unsupported: bool,
@@ -45,7 +46,8 @@ pub(crate) struct Grammar {
 
 impl PartialEq for Grammar {
     fn eq(&self, other: &Self) -> bool {
-        (self.raw_line.is_some(), self.no_background) == (other.raw_line.is_some(), other.no_background)
+        self.raw_line.is_some() == other.raw_line.is_some()
+            && self.no_background.is_some() == other.no_background.is_some()
             && self.defers_unsupported == other.defers_unsupported
             && self.is_basic == other.is_basic
             && self.keeps_cr == other.keeps_cr
@@ -62,7 +64,7 @@ enum End {
     Backtick,
 }
 
-type Parsed<T> = Result<T, ShellError>;
+type Parsed<T> = Result<T, LocatedError>;
 
 struct Parser<'a> {
     source: &'a str,
@@ -83,11 +85,11 @@ const CLOSERS: &[&str] = &["then", "else", "elif", "fi", "do", "done", "esac", "
 /// Parses a script.
 pub(crate) fn parse(source: &str, grammar: Grammar) -> Parsed<Arc<List>> {
     if source.len() > SCRIPT_BYTES {
-        let message = format!("input is too long: {} bytes (the limit is {SCRIPT_BYTES})", source.len());
-        return Err(ShellError::new(Span::default(), message));
+        let message = t!(syntax_too_long, bytes = source.len(), limit = SCRIPT_BYTES);
+        return Err(LocatedError::new(Span::default(), message));
     }
     if let Some(at) = source.find('\0') {
-        return Err(ShellError::new(Span::new(at, at + 1), "a command cannot contain a NUL character"));
+        return Err(LocatedError::new(Span::new(at, at + 1), t!(syntax_nul)));
     }
     Parser::new(source, grammar).list(End::Input, &[])
 }
@@ -144,23 +146,19 @@ impl<'a> Parser<'a> {
     fn descend(&mut self, open: Span) -> Parsed<()> {
         self.depth += 1;
         if self.depth > SYNTAX_DEPTH {
-            return Err(ShellError::new(open, format!("commands are nested more than {SYNTAX_DEPTH} levels deep")));
+            return Err(LocatedError::new(open, t!(syntax_too_deep, limit = SYNTAX_DEPTH)));
         }
         Ok(())
     }
 
-    fn expected(&self, what: &str) -> ShellError {
-        let error = |message: &str| ShellError::new(self.here(), message);
+    fn expected(&self, what: Text) -> LocatedError {
+        let error = |message: Text| LocatedError::new(self.here(), message);
         match self.peek() {
-            None => error(&format!("expected {what}")).incomplete(),
-            Some(b'\r') if !self.grammar.keeps_cr => {
-                error("carriage return (CR) without a line feed").help("use LF or CRLF line endings")
-            }
-            Some(b')') => error("unmatched `)`").help("quote a literal `)`"),
-            Some(b'(') => {
-                error("unexpected `(`").help("quote a literal `(`, or use $(...) to capture a command's output")
-            }
-            Some(_) => error(&format!("expected {what}")),
+            None => error(t!(syntax_expected, what)).incomplete(),
+            Some(b'\r') if !self.grammar.keeps_cr => error(t!(syntax_lone_cr)).help(t!(syntax_lone_cr_help)),
+            Some(b')') => error(t!(syntax_unmatched_parenthesis)).help(t!(syntax_unmatched_parenthesis_help)),
+            Some(b'(') => error(t!(syntax_unexpected_parenthesis)).help(t!(syntax_unexpected_parenthesis_help)),
+            Some(_) => error(t!(syntax_expected, what)),
         }
     }
 
@@ -183,7 +181,9 @@ impl<'a> Parser<'a> {
         self.in_substitution = outer;
         self.depth -= 1;
         if self.peek().is_none() {
-            return Err(ShellError::new(open, "unclosed `$(`").help("close it with `)`").incomplete());
+            return Err(LocatedError::new(open, t!(syntax_unclosed_substitution))
+                .help(t!(syntax_unclosed_substitution_help))
+                .incomplete());
         }
         self.pos += 1;
         Ok(list)
@@ -208,9 +208,8 @@ impl<'a> Parser<'a> {
             match self.peek() {
                 _ if closed(self) => {}
                 _ if self.starts_with(";;") => {
-                    return Err(
-                        ShellError::new(self.ahead(2), "`;;` outside `case`").help("separate commands with one `;`")
-                    );
+                    return Err(LocatedError::new(self.ahead(2), t!(syntax_double_semicolon))
+                        .help(t!(syntax_double_semicolon_help)));
                 }
                 Some(b';') => self.pos += 1,
                 Some(b'\n') => {}
@@ -218,12 +217,12 @@ impl<'a> Parser<'a> {
                 Some(next) if next != b'&' && ends_with_ampersand(&chain) => {}
                 Some(b'&') => {
                     if let Some(help) = self.grammar.no_background {
-                        return Err(ShellError::new(self.here(), "background jobs (`&`) are not supported").help(help));
+                        return Err(LocatedError::new(self.here(), t!(syntax_background)).help(help()));
                     }
                     self.pos += 1;
                     chain.background = true;
                 }
-                _ => return Err(self.expected("`;`, `&&`, `||`, `|` or a newline")),
+                _ => return Err(self.expected(t!(syntax_separator))),
             }
             items.push(Arc::new(chain));
         }
@@ -292,8 +291,8 @@ impl<'a> Parser<'a> {
         let word = self.bare_word();
         let Some(extent) = claim(self.rest(), word, end == End::Paren).transpose() else { return Ok(None) };
         if self.in_substitution {
-            let message = format!("the lab command `{word}` cannot be used in $(...)");
-            return Err(ShellError::new(self.ahead(word.len()), message).help("put it on a line of its own"));
+            let message = t!(syntax_lab_command_in_substitution, word);
+            return Err(LocatedError::new(self.ahead(word.len()), message).help(t!(syntax_own_line)));
         }
         if self.at_function() {
             return Err(self.reserved_name(word));
@@ -318,8 +317,8 @@ impl<'a> Parser<'a> {
     fn simple(&mut self, end: End, after: Option<Span>) -> Parsed<Command> {
         let word = self.bare_word();
         if CLOSERS.contains(&word) {
-            return Err(ShellError::new(self.ahead(word.len()), format!("unexpected `{word}`"))
-                .help("for NAME in WORDS; do ..; done, while ..; do ..; done, if ..; then ..; fi"));
+            return Err(LocatedError::new(self.ahead(word.len()), t!(syntax_unexpected, word))
+                .help("for NAME in WORDS; do ..; done, while ..; do ..; done, if ..; then ..; fi".into()));
         }
         let mut command = Command { span: self.ahead(0), ..Command::default() };
         while !self.at_end(end) {
@@ -351,21 +350,21 @@ impl<'a> Parser<'a> {
         if !command.words.is_empty()
             && !values.all(|value| matches!(value, Value::Single(it) if it.subscript.is_none()))
         {
-            self.not_modelled(command.span, "assign the array in a command of its own")?;
+            self.not_modelled(command.span, t!(syntax_array_help))?;
         }
         let lines: Vec<&str> = text.split("\\\n").flat_map(str::lines).map(str::trim).collect();
         Ok(Command { text: lines.join(" ").into(), ..command })
     }
 
-    fn missing_command(&self, end: End, after: Option<Span>) -> ShellError {
+    fn missing_command(&self, end: End, after: Option<Span>) -> LocatedError {
         if let Some(operator) = after {
             let text = &self.source[operator.start..operator.end];
-            let error = ShellError::new(operator, format!("expected a command after `{text}`"));
+            let error = LocatedError::new(operator, t!(syntax_no_command_after, text));
             return if self.peek().is_none() && end != End::Backtick { error.incomplete() } else { error };
         }
         match ["&&", "||", "&", "|", ";"].into_iter().find(|operator| self.starts_with(operator)) {
-            Some(text) => ShellError::new(self.ahead(text.len()), format!("expected a command before `{text}`")),
-            None => ShellError { incomplete: false, ..self.expected("a command") },
+            Some(text) => LocatedError::new(self.ahead(text.len()), t!(syntax_no_command_before, word = text)),
+            None => LocatedError { incomplete: false, ..self.expected(t!(syntax_command)) },
         }
     }
 
@@ -383,7 +382,7 @@ impl<'a> Parser<'a> {
             return Ok(None);
         }
         if digits.len() > 1 {
-            self.not_modelled(self.ahead(digits.len() + operator.len()), "use a file descriptor from 0 to 9")?;
+            self.not_modelled(self.ahead(digits.len() + operator.len()), t!(syntax_descriptor_help))?;
         }
         let fd = digits.parse().unwrap_or(usize::from(!operator.starts_with('<')));
         self.pos += digits.len();
@@ -401,12 +400,12 @@ impl<'a> Parser<'a> {
         self.pos += operator.len();
         self.skip_blanks();
         if !self.at_word(end) {
-            return Err(ShellError::new(self.here(), format!("expected a file name after `{operator}`")));
+            return Err(LocatedError::new(self.here(), t!(syntax_no_file, operator)));
         }
         let mut target = self.word(end)?;
         // A socket is open in both directions, whatever the operator.
         if operator == "<>" && !target.display().starts_with(TCP_PREFIX) {
-            self.not_modelled(operator_span, "write > FILE or < FILE")?;
+            self.not_modelled(operator_span, t!(syntax_redirection_help))?;
         }
         if mode == Mode::Here {
             target.pieces.push(Piece { kind: PieceKind::Text("\n".into()), quoted: true, span: self.ahead(0) });

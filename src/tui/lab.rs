@@ -36,6 +36,7 @@ use super::theme::Theme;
 use super::view::ViewContext;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
+use crate::session::file_error::file_error;
 use crate::session::{Stop, TerminalId, Timeline, localized_greeting};
 use controls::Clock;
 use ratatui::layout::Rect;
@@ -215,7 +216,7 @@ impl Lab {
     pub fn report_save(&mut self, file: &str, result: Result<(), String>) {
         let message = match &result {
             Ok(()) => t!(ui_saved, file),
-            Err(error) => t!(ui_save_failed, file, error),
+            Err(error) => t!(ui_save_failed, file, error = file_error(error)),
         };
         if result.is_err() {
             // The next key or queued command replaces the status line.

@@ -26,6 +26,11 @@ impl ShellFrontend<'_> {
         self.notice_stderr(&format!("swarmlab: {}\n", text.render(self.timeline.locale())));
     }
 
+    /// Prints a message of the lab to stdout.
+    pub(super) fn tell(&self, text: Text) {
+        self.notice_stdout(&text.line().render(self.timeline.locale()));
+    }
+
     /// Prints a notice to stdout.
     pub(super) fn notice_stdout(&self, text: &str) {
         emit(false, &self.dimmed(&printable(text)));

@@ -4,6 +4,7 @@ use super::ShellFrontend;
 use crate::command::output;
 use crate::i18n::{Text, t};
 use crate::session::Export;
+use crate::session::file_error::file_error;
 use std::path::Path;
 
 /// Beyond this many inputs a script is saved only when it has grown by a tenth, which keeps the total cost linear.
@@ -49,14 +50,17 @@ impl ShellFrontend<'_> {
 
     /// Writes files of the hosts, and the session as recordings or scenarios. Prints the errors and returns false on failure.
     pub(super) fn save(&self, exports: &[Export], recordings: &[String]) -> bool {
+        let locale = self.timeline.locale();
         let mut is_saved = true;
         for export in exports {
-            let is_written = output::announce(Path::new(&export.local), output::export(export));
+            let written = output::export(export).map_err(|reason| file_error(&reason).render(locale));
+            let is_written = output::announce(Path::new(&export.local), written);
             self.confirm_save(&export.local, is_written);
             is_saved &= is_written;
         }
         for file in recordings {
-            let is_written = self.saver.save_and_report(Path::new(file), self.timeline.present(), self.lesson.as_ref());
+            let is_written =
+                self.saver.save_and_report(Path::new(file), self.timeline.present(), self.lesson.as_ref(), locale);
             self.confirm_save(file, is_written);
             is_saved &= is_written;
         }
@@ -66,7 +70,7 @@ impl ShellFrontend<'_> {
     /// A script stays silent, because its output may be data.
     fn confirm_save(&self, file: &str, is_written: bool) {
         if is_written && self.interactive {
-            self.notice_stdout(&t!(ui_saved, file).line().render(self.timeline.locale()));
+            self.tell(t!(ui_saved, file));
         }
     }
 

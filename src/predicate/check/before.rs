@@ -1,6 +1,7 @@
 //! `before(VALUE)`. A lesson keeps the whole state of its step's start, whereas a scenario keeps only the value.
 
 use super::{CallExpr, Checked, Checker, PARSER_STACK, Type, error_at};
+use crate::i18n::t;
 use crate::observe::View;
 use crate::predicate::evaluate::Evaluator;
 use crate::predicate::groups::contains;
@@ -29,23 +30,19 @@ fn is_plain(value_type: &Type) -> bool {
 impl Checker<'_> {
     pub(super) fn before(&mut self, span: Range, call: &CallExpr) -> Checked {
         if !matches!(self.scope, Scope::Lesson | Scope::Period) {
-            let help = "in a scenario, use it in `always` or `eventually`, where it gives the value at `from`";
-            return Err(error_at(
-                span,
-                "`before` is only available in lesson steps and in periods".into(),
-                Some(help.into()),
-            ));
+            let help = t!(cel_before_scope_help);
+            return Err(error_at(span, t!(cel_before_scope), Some(help)));
         }
         let (None, [argument]) = (&call.target, &call.args[..]) else {
-            return Err(error_at(span, "`before` takes exactly one argument".into(), Some("use before(VALUE)".into())));
+            return Err(error_at(span, t!(cel_before_arguments), Some(t!(cel_use, form = "before(VALUE)"))));
         };
         let (node, value_type) = self.expression(argument)?;
         let depth = self.locals.len();
         let reads_outer_variable = contains(&node, &|kind| matches!(kind, Kind::Local(index) if *index < depth));
         if self.scope == Scope::Period && (reads_outer_variable || !is_plain(&value_type)) {
-            let message = "in a scenario, `before` cannot keep an object, or read the variable of a macro around it";
-            let help = r#"name the object and its field, as in before(services["web"].live)"#;
-            return Err(error_at(span, message.into(), Some(help.into())));
+            let message = t!(cel_before_object);
+            let help = t!(cel_before_object_help);
+            return Err(error_at(span, message, Some(help)));
         }
         let Some(start) = self.start else {
             return Ok((Node { kind: Kind::Before(Box::new(node)), span }, value_type));

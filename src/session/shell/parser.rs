@@ -1,16 +1,15 @@
 //! The lab's grammar, which adds lab commands to the shell's.
 
 use super::verb::{self, LabCommand, Substitutions};
+use crate::i18n::{Text, t};
 use crate::shell::syntax::{Command, Kind, List};
-use crate::shell::{self, Grammar, RawExtent, ShellError};
+use crate::shell::{self, Grammar, LocatedError, RawExtent, ShellError};
 use crate::swarm::rules::Rules;
 use std::sync::Arc;
 
 pub(crate) const LAB: Grammar = Grammar {
     raw_line: Some(claim),
-    no_background: Some(
-        "separate commands with `;` or a newline; `docker service create --detach` returns immediately",
-    ),
+    no_background: Some(|| t!(syntax_background_help)),
     defers_unsupported: false,
     is_basic: false,
     keeps_cr: false,
@@ -28,12 +27,12 @@ pub(crate) fn grammar(rules: &Rules) -> Grammar {
 }
 
 /// Parses one or more lines.
-pub(crate) fn parse_script(source: &str) -> Result<Arc<List>, ShellError> {
+pub(crate) fn parse_script(source: &str) -> Result<Arc<List>, LocatedError> {
     shell::parse(source, LAB)
 }
 
 /// Like [`parse_script`], with the lab commands of the models up to 1.8, in which `$(` is ordinary text.
-pub(crate) fn parse_earlier_script(source: &str) -> Result<Arc<List>, ShellError> {
+pub(crate) fn parse_earlier_script(source: &str) -> Result<Arc<List>, LocatedError> {
     shell::parse(source, Grammar { raw_line: Some(claim_of_model_1_8), ..LAB })
 }
 
@@ -42,7 +41,13 @@ pub(crate) fn parse_earlier_script(source: &str) -> Result<Arc<List>, ShellError
 /// # Errors
 /// The first syntax error.
 pub fn check_syntax(source: &str) -> Result<(), ShellError> {
-    parse_script(source).map(drop)
+    parse_script(source)?;
+    Ok(())
+}
+
+/// Shows the first syntax error of a text with its position, if it has one.
+pub(crate) fn syntax_report(source: &str) -> Option<Text> {
+    parse_script(source).err().map(|error| error.report(source))
 }
 
 /// The lab command that a node of the syntax tree holds. See [`verb::parse_unexpanded`] for variables.
@@ -66,7 +71,7 @@ pub(crate) fn may_define(source: &str, name: &str) -> bool {
         || parse_script(source).is_ok_and(|list| list.commands().iter().any(defines))
 }
 
-type Claim = Result<Option<RawExtent>, ShellError>;
+type Claim = Result<Option<RawExtent>, LocatedError>;
 
 /// The extent of the lab command at the start of `source`, whose arguments may be invalid.
 fn unchecked_claim(source: &str, word: &str, in_parentheses: bool, mode: Substitutions) -> Claim {

@@ -13,7 +13,7 @@ mod variables;
 mod words;
 
 use super::amount::{Rate, Share};
-use super::{ShellError, Span};
+use super::{LocatedError, Span};
 use crate::engine::Duration;
 use crate::swarm::scheduler::Policy;
 use crate::swarm::scheduler::QueueOrder;
@@ -445,13 +445,13 @@ fn has_no_remote_command(rest: &str) -> bool {
 }
 
 /// Parses a lab command whose variables have been expanded.
-pub(crate) fn parse_command(line: &str) -> Result<LabCommand, ShellError> {
+pub(crate) fn parse_command(line: &str) -> Result<LabCommand, LocatedError> {
     let mut reader = read::Reader::new(line);
     if reader.has_several_names() { reader.several() } else { reader.command() }
 }
 
 /// Like [`parse_command`], but `kill` and `boot` take one name, as they did up to model 1.7.
-pub(crate) fn parse_with_one_name(line: &str) -> Result<LabCommand, ShellError> {
+pub(crate) fn parse_with_one_name(line: &str) -> Result<LabCommand, LocatedError> {
     read::Reader::new(line).command()
 }
 

@@ -2,6 +2,7 @@
 
 use super::dollar::Quoting;
 use super::{End, Parsed, Parser};
+use crate::i18n::t;
 use crate::shell::Span;
 use crate::shell::syntax::{Assignment, Element, Value, Word};
 use crate::shell::text::{name_length, skip_subscript};
@@ -49,7 +50,7 @@ impl Parser<'_> {
 
     fn check_arrays(&mut self, span: Span) -> Parsed<()> {
         if self.grammar.is_basic {
-            return self.not_modelled(span, "this attempt was begun with a version of swarmlab that has no arrays");
+            return self.not_modelled(span, t!(syntax_no_arrays_help));
         }
         Ok(())
     }

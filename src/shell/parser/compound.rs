@@ -1,12 +1,12 @@
 //! The grammar of compound commands and function definitions.
 
 use super::dollar::Quoting;
-use super::unsupported::USE_OTHER_COMPOUND;
 use super::{End, Parsed, Parser};
+use crate::i18n::t;
 use crate::shell::condition::{is_binary, is_unary};
 use crate::shell::syntax::{Command, Condition, Kind, List, PieceKind, Word};
 use crate::shell::text::is_name;
-use crate::shell::{ShellError, Span};
+use crate::shell::{LocatedError, Span};
 use std::sync::Arc;
 
 impl Parser<'_> {
@@ -37,7 +37,7 @@ impl Parser<'_> {
             "(" => {
                 let list = self.list(End::Paren, &[])?;
                 if list.items.is_empty() && self.peek().is_some() {
-                    return Err(ShellError::new(self.here(), "expected a command before `)`"));
+                    return Err(LocatedError::new(self.here(), t!(syntax_no_command_before, word = ")")));
                 }
                 self.close(open, ")")?;
                 Kind::Subshell(list)
@@ -56,7 +56,7 @@ impl Parser<'_> {
             "if" => self.if_clause(end, open)?,
             "for" => self.for_clause(end, open, &mut words)?,
             "select" => {
-                self.not_modelled(open, USE_OTHER_COMPOUND)?;
+                self.not_modelled(open, t!(syntax_compound_help))?;
                 self.for_clause(end, open, &mut words)?
             }
             "case" => self.case_clause(end, open, &mut words)?,
@@ -80,20 +80,19 @@ impl Parser<'_> {
         self.skip_blanks();
         let (name, parentheses) = (self.bare_word(), self.at_function());
         if name.is_empty() {
-            return Err(self.expected("a function name"));
+            return Err(self.expected(t!(syntax_function_name)));
         }
         if self.grammar.raw_line.is_some_and(|claim| claim(name, name, false) != Ok(None)) {
             return Err(self.reserved_name(name));
         }
         self.pos += self.rest().find(')').filter(|_| parentheses).map_or(name.len(), |at| at + 1);
         self.skip_lines();
-        let body = self.compound(end)?.ok_or_else(|| self.expected("`{`"))?;
+        let body = self.compound(end)?.ok_or_else(|| self.expected("`{`".into()))?;
         Ok(Kind::Function { name: name.to_owned(), body: Arc::new(body) })
     }
 
-    pub(super) fn reserved_name(&self, name: &str) -> ShellError {
-        ShellError::new(self.ahead(name.len()), format!("`{name}` is a lab command"))
-            .help("give the function another name")
+    pub(super) fn reserved_name(&self, name: &str) -> LocatedError {
+        LocatedError::new(self.ahead(name.len()), t!(syntax_reserved_name, name)).help(t!(syntax_reserved_name_help))
     }
 
     fn if_clause(&mut self, end: End, open: Span) -> Parsed<Kind> {
@@ -117,7 +116,7 @@ impl Parser<'_> {
         }
         let name = self.bare_word();
         if !is_name(name) {
-            return Err(self.expected("a variable name after `for`").help("for NAME in WORDS; do ..; done"));
+            return Err(self.expected(t!(syntax_loop_variable)).help("for NAME in WORDS; do ..; done".into()));
         }
         self.pos += name.len();
         self.skip_lines();
@@ -179,11 +178,11 @@ impl Parser<'_> {
                 patterns.push(self.required_word(end)?);
             }
             if !self.eat(")") {
-                return Err(self.expected("`)` after the pattern"));
+                return Err(self.expected(t!(syntax_pattern_end)));
             }
             arms.push((patterns, self.list(end, &["esac"])?));
             if let Some(operator) = [";;&", ";&"].into_iter().find(|operator| self.starts_with(operator)) {
-                self.not_modelled(self.ahead(operator.len()), "end each branch of `case` with `;;`")?;
+                self.not_modelled(self.ahead(operator.len()), t!(syntax_case_end_help))?;
                 self.eat(operator);
             } else {
                 self.eat(";;");
@@ -242,7 +241,7 @@ impl Parser<'_> {
     fn required_word(&mut self, end: End) -> Parsed<Word> {
         self.skip_blanks();
         if !self.at_word(end) || self.bare_word() == "]]" {
-            return Err(self.expected("a word"));
+            return Err(self.expected(t!(syntax_word)));
         }
         let word = self.word(end)?;
         self.skip_blanks();
@@ -252,7 +251,7 @@ impl Parser<'_> {
     fn keyword(&mut self, end: End, open: Span, word: &str) -> Parsed<()> {
         self.skip_lines();
         if self.bare_word() != word && !self.at_end(end) {
-            return Err(self.expected(&format!("`{word}`")));
+            return Err(self.expected(format!("`{word}`").into()));
         }
         self.close(open, word)?;
         self.skip_blanks();
@@ -266,7 +265,7 @@ impl Parser<'_> {
         let span = self.ahead(closer.len());
         self.close(open, closer)?;
         if list.items.is_empty() {
-            return Err(ShellError::new(span, format!("expected a command before `{closer}`")));
+            return Err(LocatedError::new(span, t!(syntax_no_command_before, word = closer)));
         }
         Ok((list, closer))
     }
@@ -277,7 +276,7 @@ impl Parser<'_> {
             return Ok(());
         }
         let word = &self.source[open.start..open.end];
-        let error = ShellError::new(open, format!("unterminated `{word}`: missing `{closer}`"));
+        let error = LocatedError::new(open, t!(syntax_unterminated, word, closer));
         Err(if self.peek().is_none() { error.incomplete() } else { error })
     }
 }

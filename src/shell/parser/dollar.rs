@@ -2,9 +2,10 @@
 
 use super::words::Pieces;
 use super::{End, Parsed, Parser};
+use crate::i18n::t;
 use crate::shell::syntax::{LENGTH, Modifier, PieceKind, Word};
 use crate::shell::text::{Escapes, is_name, name_length, unescape, until_unescaped};
-use crate::shell::{ShellError, Span};
+use crate::shell::{LocatedError, Span};
 use std::sync::Arc;
 
 /// How the characters of an operand are read.
@@ -25,8 +26,6 @@ const OPERATORS: [&str; 21] = [
     ":-", ":=", ":?", ":+", "-", "=", "?", "+", "##", "#", "%%", "%", "//", "/#", "/%", "/", "^^", "^", ",,", ",", ":",
 ];
 
-const SEE_FORMS: &str = "see `swarmlab docs shell` for the supported forms";
-
 impl Parser<'_> {
     /// Parses the `$(..)`, `$((..))` or backticks at the cursor as a word of their own.
     pub(super) fn substitution(&mut self) -> Parsed<Word> {
@@ -43,7 +42,7 @@ impl Parser<'_> {
     pub(super) fn dollar(&mut self, pieces: &mut Pieces, quoted: bool) -> Parsed<()> {
         let start = self.pos;
         if self.starts_with("$[") {
-            self.not_modelled(self.ahead(2), "write $((...)), or escape the `$`")?;
+            self.not_modelled(self.ahead(2), t!(syntax_old_arithmetic_help))?;
             self.pos += 1;
             return self.subscript().map(drop);
         }
@@ -88,7 +87,7 @@ impl Parser<'_> {
     /// Parses an expression and the `))` after it.
     pub(super) fn arithmetic(&mut self, open: Span) -> Parsed<Word> {
         let word = self.operand(b")", Quoting::Arithmetic)?;
-        self.close(open, "))").map_err(|error| error.help("`((` starts arithmetic; for a subshell, write `( (`"))?;
+        self.close(open, "))").map_err(|error| error.help(t!(syntax_arithmetic_help)))?;
         Ok(word)
     }
 
@@ -100,7 +99,7 @@ impl Parser<'_> {
             _ if self.eat("!") => Some("!"),
             _ => None,
         };
-        let name = self.parameter_name(usize::MAX).ok_or_else(|| self.expected("a variable name after `${`"))?;
+        let name = self.parameter_name(usize::MAX).ok_or_else(|| self.expected(t!(syntax_parameter_name)))?;
         let subscript = if is_name(&name) { self.subscript()? } else { None };
         operator = operator.or_else(|| OPERATORS.into_iter().find(|operator| self.eat(operator)));
         let mut operands = Vec::new();
@@ -109,7 +108,7 @@ impl Parser<'_> {
             Some(first @ (":" | "/" | "//" | "/#" | "/%")) => {
                 let quoting = if first == ":" { Quoting::Arithmetic } else { Quoting::Unquoted };
                 if first == "//" && self.starts_with("/") {
-                    self.not_modelled(self.here(), "escape a slash in the pattern: \\/")?;
+                    self.not_modelled(self.here(), t!(syntax_slash_help))?;
                 }
                 operands.push(self.operand(&[first.as_bytes()[0], b'}'], quoting)?);
                 if self.eat(&first[..1]) {
@@ -124,9 +123,9 @@ impl Parser<'_> {
         if self.peek().is_some_and(|byte| byte != b'}') {
             let span = open.to(self.here());
             if !self.starts_with("@") && !self.starts_with("~") && matches!(operator, None | Some(LENGTH)) {
-                return Err(ShellError::new(span, "bad substitution").help(SEE_FORMS));
+                return Err(LocatedError::new(span, "bad substitution".into()).help(t!(syntax_forms_help)));
             }
-            self.defer(ShellError::new(span, "this form of ${...} is not modelled").help(SEE_FORMS))?;
+            self.defer(LocatedError::new(span, t!(syntax_parameter_form)).help(t!(syntax_forms_help)))?;
             self.operand(b"}", Quoting::Double)?;
         }
         self.close(open, "}")?;

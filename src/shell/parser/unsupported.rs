@@ -2,14 +2,13 @@
 
 use super::dollar::Quoting;
 use super::{End, Parsed, Parser};
+use crate::i18n::{Text, t};
 use crate::shell::text::{is_name, name_length};
-use crate::shell::{ShellError, Span};
-
-pub(super) const USE_OTHER_COMPOUND: &str = "use for, while, until, if or case";
+use crate::shell::{LocatedError, Span};
 
 impl Parser<'_> {
     /// Fails with `error`, or marks the current command if the grammar defers such errors. The caller then skips the syntax.
-    pub(super) fn defer(&mut self, error: ShellError) -> Parsed<()> {
+    pub(super) fn defer(&mut self, error: LocatedError) -> Parsed<()> {
         if !self.grammar.defers_unsupported {
             return Err(error);
         }
@@ -19,9 +18,9 @@ impl Parser<'_> {
         Ok(())
     }
 
-    pub(super) fn not_modelled(&mut self, span: Span, help: &str) -> Parsed<()> {
-        let message = format!("`{}` is not modelled", &self.source[span.start..span.end]);
-        self.defer(ShellError::new(span, message).help(help))
+    pub(super) fn not_modelled(&mut self, span: Span, help: Text) -> Parsed<()> {
+        let message = t!(syntax_not_modelled, feature = self.source[span.start..span.end]);
+        self.defer(LocatedError::new(span, message).help(help))
     }
 
     pub(super) fn at_process_substitution(&self) -> bool {
@@ -30,7 +29,7 @@ impl Parser<'_> {
 
     pub(super) fn process_substitution(&mut self) -> Parsed<()> {
         let open = self.ahead(2);
-        self.not_modelled(open, "redirect the output to a file first: COMMAND > FILE")?;
+        self.not_modelled(open, t!(syntax_process_substitution_help))?;
         self.pos = open.end;
         self.nested(End::Paren, open).map(drop)
     }
@@ -42,7 +41,7 @@ impl Parser<'_> {
 
     pub(super) fn extended_glob(&mut self) -> Parsed<()> {
         let open = Span::new(self.pos - 1, self.pos + 1);
-        self.not_modelled(open, "use `case` with several patterns, or `=~`")?;
+        self.not_modelled(open, t!(syntax_glob_help))?;
         self.pos = open.end;
         self.operand(b")", Quoting::Regex)?;
         self.close(open, ")")
@@ -53,7 +52,7 @@ impl Parser<'_> {
         if self.bare_word() != "coproc" {
             return Ok(());
         }
-        self.not_modelled(self.ahead("coproc".len()), USE_OTHER_COMPOUND)?;
+        self.not_modelled(self.ahead("coproc".len()), t!(syntax_compound_help))?;
         self.eat("coproc");
         self.skip_blanks();
         let name = self.bare_word();
@@ -69,7 +68,7 @@ impl Parser<'_> {
         let Some(inside) = self.rest().strip_prefix('{') else { return Ok(()) };
         let (name, rest) = inside.split_at(name_length(inside));
         if !name.is_empty() && (rest.starts_with("}>") || rest.starts_with("}<")) {
-            self.not_modelled(self.ahead(name.len() + 3), "use a file descriptor from 0 to 9")?;
+            self.not_modelled(self.ahead(name.len() + 3), t!(syntax_descriptor_help))?;
             self.pos += name.len() + 2;
         }
         Ok(())

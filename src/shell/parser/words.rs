@@ -1,9 +1,10 @@
 //! Lexical syntax: blanks, comments, words, quotes and here-documents.
 
 use super::{End, Parser};
+use crate::i18n::t;
 use crate::shell::syntax::{Piece, PieceKind, Word};
 use crate::shell::text::until_unescaped;
-use crate::shell::{ShellError, Span};
+use crate::shell::{LocatedError, Span};
 
 /// The pieces of a word while it is being read.
 #[derive(Default)]
@@ -119,7 +120,7 @@ impl<'a> Parser<'a> {
     }
 
     /// One word; the cursor must be at its first character.
-    pub(super) fn word(&mut self, end: End) -> Result<Word, ShellError> {
+    pub(super) fn word(&mut self, end: End) -> Result<Word, LocatedError> {
         let start = self.pos;
         let mut pieces = Pieces::default();
         while let Some(byte) = self.peek() {
@@ -148,23 +149,22 @@ impl<'a> Parser<'a> {
     }
 
     /// A quote that goes over the line on which a here-document was `announced` would swallow its body.
-    fn not_across(&self, announced: Option<(usize, usize)>, start: usize) -> Result<(), ShellError> {
+    fn not_across(&self, announced: Option<(usize, usize)>, start: usize) -> Result<(), LocatedError> {
         match announced {
-            Some((newline, _)) if start < newline && newline < self.pos => Err(ShellError::new(
-                Span::new(start, self.pos),
-                "quoted string continues past the line that starts the here-document",
-            )
-            .help("put the here-document's `<<` on the last line of the command")),
+            Some((newline, _)) if start < newline && newline < self.pos => {
+                Err(LocatedError::new(Span::new(start, self.pos), t!(syntax_quote_across_document))
+                    .help(t!(syntax_quote_across_document_help)))
+            }
             _ => Ok(()),
         }
     }
 
-    pub(super) fn backslash(&mut self, pieces: &mut Pieces) -> Result<(), ShellError> {
+    pub(super) fn backslash(&mut self, pieces: &mut Pieces) -> Result<(), LocatedError> {
         let start = self.pos;
         self.pos += if self.continues_crlf() { 2 } else { 1 };
         match self.peek() {
-            None => Err(ShellError::new(Span::new(start, self.pos), "trailing backslash")
-                .help("a backslash escapes the next character or continues the line")
+            None => Err(LocatedError::new(Span::new(start, self.pos), t!(syntax_backslash))
+                .help(t!(syntax_backslash_help))
                 .incomplete()),
             Some(b'\n') => {
                 self.pos += 1;
@@ -178,11 +178,11 @@ impl<'a> Parser<'a> {
         }
     }
 
-    pub(super) fn single_quoted(&mut self, pieces: &mut Pieces) -> Result<(), ShellError> {
+    pub(super) fn single_quoted(&mut self, pieces: &mut Pieces) -> Result<(), LocatedError> {
         let start = self.pos;
         match self.source[start + 1..].find('\'') {
-            None => Err(ShellError::new(Span::new(start, start + 1), "unterminated single quote")
-                .help("close it with another `'`")
+            None => Err(LocatedError::new(Span::new(start, start + 1), t!(syntax_single_quote))
+                .help(t!(syntax_single_quote_help))
                 .incomplete()),
             Some(length) => {
                 self.pos = start + 1 + length + 1;
@@ -193,7 +193,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    pub(super) fn double_quoted(&mut self, pieces: &mut Pieces) -> Result<(), ShellError> {
+    pub(super) fn double_quoted(&mut self, pieces: &mut Pieces) -> Result<(), LocatedError> {
         let (start, announced) = (self.pos, self.here_documents);
         self.pos += 1;
         // An empty pair of quotes is still a word, but "$@" may be none.
@@ -203,8 +203,8 @@ impl<'a> Parser<'a> {
         loop {
             match self.peek() {
                 None => {
-                    return Err(ShellError::new(Span::new(start, start + 1), "unterminated double quote")
-                        .help("close it with another `\"`")
+                    return Err(LocatedError::new(Span::new(start, start + 1), t!(syntax_double_quote))
+                        .help(t!(syntax_double_quote_help))
                         .incomplete());
                 }
                 Some(b'"') => {
@@ -230,7 +230,7 @@ impl<'a> Parser<'a> {
         limit: usize,
         escaped: &[u8],
         stop: Option<u8>,
-    ) -> Result<(), ShellError> {
+    ) -> Result<(), LocatedError> {
         match self.peek() {
             Some(b'\\') => {
                 let start = self.pos;
@@ -262,13 +262,11 @@ impl<'a> Parser<'a> {
         }
     }
 
-    pub(super) fn backtick(&mut self, pieces: &mut Pieces, quoted: bool) -> Result<(), ShellError> {
+    pub(super) fn backtick(&mut self, pieces: &mut Pieces, quoted: bool) -> Result<(), LocatedError> {
         let start = self.pos;
         let open = Span::new(start, start + 1);
         let Some(length) = self.source[start + 1..].find('`') else {
-            return Err(ShellError::new(open, "unterminated backtick")
-                .help("add the closing backtick, or use $(...)")
-                .incomplete());
+            return Err(LocatedError::new(open, t!(syntax_backtick)).help(t!(syntax_backtick_help)).incomplete());
         };
         let inside = &self.source[start + 1..start + 1 + length];
         for (at, _) in inside.match_indices('\\') {
@@ -276,8 +274,8 @@ impl<'a> Parser<'a> {
             if b"`$\\".contains(&next) {
                 let at = start + 1 + at;
                 self.defer(
-                    ShellError::new(Span::new(at, at + 2), "unsupported backslash escape inside backticks")
-                        .help("use $(...), which can be nested"),
+                    LocatedError::new(Span::new(at, at + 2), t!(syntax_backtick_escape))
+                        .help(t!(syntax_backtick_escape_help)),
                 )?;
                 self.pos += 1;
                 self.pos += until_unescaped(self.rest(), '`').map_or(self.rest().len(), |(text, _)| text.len());
@@ -291,7 +289,7 @@ impl<'a> Parser<'a> {
     }
 
     /// The here-document announced by `<<` or `<<-` at the cursor; leaves the cursor after its delimiter.
-    pub(super) fn here_document(&mut self, end: End) -> Result<(Word, Span), ShellError> {
+    pub(super) fn here_document(&mut self, end: End) -> Result<(Word, Span), LocatedError> {
         let start = self.pos;
         self.pos += 2;
         let strip = self.peek() == Some(b'-');
@@ -300,8 +298,7 @@ impl<'a> Parser<'a> {
         }
         self.skip_blanks();
         if !self.at_word(end) {
-            return Err(ShellError::new(self.here(), "expected a here-document delimiter after `<<`")
-                .help("for example: cat > stack.yml <<EOF, then the text, then a line EOF"));
+            return Err(LocatedError::new(self.here(), t!(syntax_no_delimiter)).help(t!(syntax_no_delimiter_help)));
         }
         let delimiter_word = self.word(end)?;
         let span = Span::new(start, self.pos);
@@ -310,11 +307,8 @@ impl<'a> Parser<'a> {
             match &piece.kind {
                 PieceKind::Text(text) => delimiter.push_str(text),
                 _ => {
-                    return Err(ShellError::new(
-                        delimiter_word.span,
-                        "the here-document delimiter must be a plain word",
-                    )
-                    .help("for example <<EOF, or <<'EOF' to disable `$` expansion"));
+                    return Err(LocatedError::new(delimiter_word.span, t!(syntax_invalid_delimiter))
+                        .help(t!(syntax_invalid_delimiter_help)));
                 }
             }
         }
@@ -332,8 +326,8 @@ impl<'a> Parser<'a> {
         loop {
             let rest = self.source.get(line..).unwrap_or("");
             if rest.is_empty() {
-                return Err(ShellError::new(span, format!("unterminated here-document: missing `{delimiter}`"))
-                    .help(format!("end the text with a line that contains only `{delimiter}`"))
+                return Err(LocatedError::new(span, t!(syntax_unterminated_document, delimiter))
+                    .help(t!(syntax_unterminated_document_help, delimiter))
                     .incomplete());
             }
             let text = rest.split('\n').next().unwrap_or("");
@@ -353,7 +347,7 @@ impl<'a> Parser<'a> {
         Ok((Word { pieces, span: Span::new(from, body_end) }, span))
     }
 
-    fn here_body(&mut self, body: Span, strip: bool, raw: bool) -> Result<Vec<Piece>, ShellError> {
+    fn here_body(&mut self, body: Span, strip: bool, raw: bool) -> Result<Vec<Piece>, LocatedError> {
         let mut pieces = Pieces::default();
         let mut line = body.start;
         while line < body.end {
@@ -373,11 +367,8 @@ impl<'a> Parser<'a> {
                 self.quoted_piece(&mut pieces, end, b"\\$`", None)?;
             }
             if self.pos > body.end {
-                return Err(ShellError::new(
-                    Span::new(line, body.end),
-                    "command substitution continues past the end of the here-document",
-                )
-                .help("close `$(...)` inside the here-document, or quote its delimiter: <<'EOF'"));
+                return Err(LocatedError::new(Span::new(line, body.end), t!(syntax_substitution_across_document))
+                    .help(t!(syntax_substitution_across_document_help)));
             }
             line = self.pos;
         }

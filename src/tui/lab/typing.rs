@@ -4,6 +4,7 @@ use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::lesson::LessonPresenter;
 use crate::session::mistakes::{Refusal, copying_hint};
+use crate::session::shell::syntax_report;
 use crate::session::{EnterOutcome, Session, Stop, TerminalId, TravelError, lets_time_pass};
 use crate::tui::lab::{Lab, TerminalAction};
 
@@ -218,8 +219,9 @@ impl Lab {
                     self.console.close_pager();
                 }
             },
-            Err(TravelError::Shell(error)) => {
-                self.console.print_unrecorded(&format!("{echo}swarmlab: {}", error.render(text)));
+            Err(TravelError::Shell(_)) => {
+                let report = self.labels.render(&syntax_report(text).unwrap_or_default());
+                self.console.print_unrecorded(&format!("{echo}swarmlab: {report}\n"));
                 if let Some(hint) = copying_hint(text) {
                     self.print_notice(&hint);
                 }

@@ -17,6 +17,7 @@ mod presenting;
 mod recorded;
 mod rolled_back;
 mod roster;
+mod russian;
 mod setbacks;
 mod straying;
 mod trials;

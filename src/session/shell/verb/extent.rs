@@ -1,6 +1,6 @@
 //! Finds the end of a lab command in a script, and the command substitutions in it.
 
-use super::{ShellError, Span, quoted_length};
+use super::{LocatedError, Span, quoted_length};
 use crate::shell::{RawExtent, substitution_length};
 
 /// How `$(` and backticks are read.
@@ -19,7 +19,7 @@ impl Substitutions {
 
 /// A lab command ends at `;`, a comment or a newline outside quotes and substitutions. A quote that is not closed on its
 /// line is an ordinary character, as in `note it's done`.
-pub(crate) fn extent(source: &str, in_parentheses: bool, mode: Substitutions) -> Result<RawExtent, ShellError> {
+pub(crate) fn extent(source: &str, in_parentheses: bool, mode: Substitutions) -> Result<RawExtent, LocatedError> {
     let bytes = source.as_bytes();
     let mut substitutions = Vec::new();
     let mut at = 0;

@@ -165,11 +165,17 @@ impl VerbDoc {
 
     /// The usage and an example, for the end of an error message.
     pub fn expected(&self) -> String {
-        let forms = self.usage().replace('\n', "` or `");
-        if forms == self.example {
-            format!("usage: `{forms}`")
+        self.usage_with_example().to_string()
+    }
+
+    pub(super) fn usage_with_example(&self) -> Text {
+        let usage = self.usage();
+        let quoted = usage.lines().map(|form| Text::from(format!("`{form}`")));
+        let forms = quoted.reduce(|rest, last| t!(syntax_or, rest, last)).unwrap_or_default();
+        if usage == self.example {
+            t!(syntax_usage, forms)
         } else {
-            format!("usage: `{forms}`; for example, `{}`", self.example)
+            t!(syntax_usage_example, forms, example = self.example)
         }
     }
 }

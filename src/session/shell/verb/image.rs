@@ -3,6 +3,7 @@
 use super::read::{ParseResult, Reader};
 use super::{LabCommand, Span, Verb};
 use crate::engine::Duration;
+use crate::i18n::t;
 use crate::swarm::api::HealthConfig;
 use crate::swarm::cpu::CpuProfile;
 use crate::swarm::daemon::image::schema::{DEFAULT_TEST, Definition, Field, bytes};
@@ -189,7 +190,7 @@ const FLAGS: [(&str, ImageChange); 7] = [
 
 impl Reader<'_> {
     pub(super) fn image(&mut self) -> ParseResult<LabCommand> {
-        let image = self.task("an image")?;
+        let image = self.task(t!(argument_image))?;
         let (mut changes, mut server_keys) = (Vec::new(), Vec::new());
         let (mut exits, mut after): (Option<Option<u8>>, Option<Duration>) = (None, None);
         let mut keys = KEYS.to_vec();
@@ -204,8 +205,8 @@ impl Reader<'_> {
             let Some((key, value, span)) = self.setting(&keys)? else { break };
             if let Some(result) = CpuProfile::default().set(&key, &value) {
                 result.map_err(|reason| {
-                    let help = "write it like `cpu=10ms`, `cpu=uniform(5ms,15ms)`, `cpu_idle=0.5` or `concurrency=8`";
-                    self.error(span, format!("invalid `{key}`: {reason}")).help(help)
+                    let help = t!(argument_cpu_help);
+                    self.error(span, t!(argument_invalid_cpu_key, key, value, reason)).help(help)
                 })?;
                 server_keys.push((key, value));
                 continue;
@@ -224,14 +225,14 @@ impl Reader<'_> {
             }
         }
         if self.next == from {
-            self.require("a behaviour (exits=STATUS, missing, slow=DURATION, ...)")?;
+            self.require(t!(argument_behaviour))?;
         }
         match (exits, after) {
             (Some(Some(code)), after) => {
                 changes.push(ImageChange::Exits(Some((code, after.unwrap_or(Duration::ZERO)))))
             }
             (Some(None), None) => changes.push(ImageChange::Exits(None)),
-            (_, Some(_)) => return Err(self.error(self.head(), "`after` needs `exits=STATUS`")),
+            (_, Some(_)) => return Err(self.error(self.head(), t!(argument_after_without_exit))),
             (None, None) => {}
         }
         let verb = Verb::Image { image, changes };
@@ -240,11 +241,8 @@ impl Reader<'_> {
 
     /// Parses a value according to its type in the schema.
     fn image_field(&self, field: Field, value: &str, span: Span) -> ParseResult<()> {
-        let size = || {
-            bytes(value).ok_or_else(|| {
-                self.error(span, format!("`{value}` is not a size")).help("use a number and a unit: 64MiB, 1g")
-            })
-        };
+        let size =
+            || bytes(value).ok_or_else(|| self.error(span, t!(argument_not_size, value)).help(t!(argument_size_help)));
         let hosts = || {
             let names = value.split(',').filter(|name| !name.is_empty());
             let named =
@@ -258,16 +256,14 @@ impl Reader<'_> {
         let urls = || {
             let parse_url = |url: &str| match url.starts_with("http://") {
                 true => Ok(url.into()),
-                false => {
-                    Err(self.error(span, format!("`{url}` is not a valid URL")).help("use http://NAME[:PORT]/PATH"))
-                }
+                false => Err(self.error(span, t!(argument_invalid_url, url)).help(t!(argument_url_help))),
             };
             value.split(',').map(parse_url).collect::<ParseResult<Vec<Arc<str>>>>()
         };
         let ports = || {
             let port = |text: &str| match text.parse::<u16>() {
                 Ok(port) if port > 0 => Ok(port),
-                _ => Err(self.error(span, format!("`{text}` is not a port"))),
+                _ => Err(self.error(span, t!(argument_not_port, text))),
             };
             value.split(',').map(port).collect::<ParseResult<Vec<u16>>>()
         };
@@ -299,7 +295,7 @@ impl Reader<'_> {
             "unhealthy_after" => ImageChange::UnhealthyAfter(image.unhealthy_after.unwrap_or_default()),
             "healthcheck" => match self.duration(value, span, true)? {
                 interval if interval >= Duration::from_millis(1) => ImageChange::Healthcheck(interval),
-                _ => return Err(self.error(span, "the health check interval must be at least 1ms")),
+                _ => return Err(self.error(span, t!(argument_short_health_check))),
             },
             "memory" => ImageChange::Memory(image.memory),
             "memory_growth" => ImageChange::MemoryGrowth(image.memory_growth),
@@ -311,10 +307,10 @@ impl Reader<'_> {
             "answers_after" => ImageChange::AnswersAfter(image.answers_after),
             "calls" => ImageChange::Calls(image.calls),
             "tells" => ImageChange::Tells(image.tells),
-            flag if KEYS.contains(&flag) => return Err(self.error(span, format!("`{flag}` does not take a value"))),
+            flag if KEYS.contains(&flag) => return Err(self.error(span, t!(argument_flag_with_value, flag))),
             other => {
-                let error = self.error(span, format!("`{other}` cannot be changed while the lab is running"));
-                return Err(error.help("set it in a scenario's [images] table, or use `docker build`"));
+                let error = self.error(span, t!(argument_fixed_key, other));
+                return Err(error.help(t!(argument_fixed_key_help)));
             }
         })
     }

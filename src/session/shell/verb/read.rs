@@ -13,8 +13,11 @@ mod several;
 use super::super::amount::Share;
 use super::help::table;
 use super::words::{Arg, split, unquoted};
-use super::{Aspect, DiskState, KillTarget, LabCommand, LinkState, RegistryState, SeekTarget, ShellError, Span, Verb};
+use super::{
+    Aspect, DiskState, KillTarget, LabCommand, LinkState, LocatedError, RegistryState, SeekTarget, Span, Verb,
+};
 use crate::engine::Duration;
+use crate::i18n::{Text, t};
 use crate::observe::nearest;
 
 /// A cursor over the arguments of a line.
@@ -26,17 +29,17 @@ pub(super) struct Reader<'a> {
     verb: &'static str,
 }
 
-pub(super) type ParseResult<T> = Result<T, ShellError>;
+pub(super) type ParseResult<T> = Result<T, LocatedError>;
 
 impl<'a> Reader<'a> {
     pub(super) fn new(line: &'a str) -> Self {
         Self { line, args: split(line), next: 0, verb: "" }
     }
 
-    pub(super) fn error(&self, span: Span, message: impl Into<String>) -> ShellError {
-        let error = ShellError::new(span, message);
+    pub(super) fn error(&self, span: Span, message: Text) -> LocatedError {
+        let error = LocatedError::new(span, message);
         match table().iter().find(|doc| doc.name == self.verb) {
-            Some(doc) => error.help(doc.expected()),
+            Some(doc) => error.help(doc.usage_with_example()),
             None => error,
         }
     }
@@ -46,25 +49,30 @@ impl<'a> Reader<'a> {
         self.args.first().map_or(Span::new(0, self.line.len()), |arg| arg.span)
     }
 
+    /// Says that the command lacks an argument.
+    fn needs(&self, what: Text) -> Text {
+        t!(argument_missing, command = self.verb, what)
+    }
+
     fn take(&mut self) -> Option<Arg> {
         let arg = self.args.get(self.next).cloned();
         self.next += usize::from(arg.is_some());
         arg
     }
 
-    pub(super) fn require(&mut self, what: &str) -> ParseResult<Arg> {
+    pub(super) fn require(&mut self, what: Text) -> ParseResult<Arg> {
         self.take().ok_or_else(|| {
             if self.next <= 1 {
-                self.error(self.head(), format!("`{}` needs {what}", self.verb))
+                self.error(self.head(), self.needs(what))
             } else {
                 let last = self.args.last().map_or(self.head(), |arg| arg.span);
-                self.error(Span::new(last.end, last.end), format!("expected {what}"))
+                self.error(Span::new(last.end, last.end), t!(syntax_expected, what))
             }
         })
     }
 
     fn host(&mut self) -> ParseResult<String> {
-        let arg = self.require("a host")?;
+        let arg = self.require(t!(argument_host))?;
         self.host_name(&arg)
     }
 
@@ -77,14 +85,14 @@ impl<'a> Reader<'a> {
         if !word.is_empty() && word.chars().all(plain) && !word.starts_with('-') {
             return Ok(word.to_owned());
         }
-        Err(self.error(span, format!("`{word}` is not a valid host name")))
+        Err(self.error(span, t!(argument_invalid_host, word)))
     }
 
     /// Parses the second host of a link, which must differ from the first.
     fn other_host(&self, first: &str, arg: &Arg) -> ParseResult<String> {
         let other = self.host_name(arg)?;
         if other == first {
-            return Err(self.error(arg.span, format!("expected two different hosts, but both are `{first}`")));
+            return Err(self.error(arg.span, t!(argument_same_host, first)));
         }
         Ok(other)
     }
@@ -94,47 +102,45 @@ impl<'a> Reader<'a> {
         self.args.get(self.next).map(|arg| arg.text.as_str())
     }
 
-    pub(super) fn task(&mut self, what: &str) -> ParseResult<String> {
+    pub(super) fn task(&mut self, what: Text) -> ParseResult<String> {
         let arg = self.require(what)?;
         if arg.text.is_empty() || arg.text.starts_with('-') {
-            return Err(self.error(arg.span, format!("`{}` is not a valid name", arg.text)));
+            return Err(self.error(arg.span, t!(argument_invalid_name, word = arg.text)));
         }
         Ok(arg.text)
     }
 
     /// Parses `word NAME`, as in `as NAME`, and returns the name.
     fn named(&mut self, word: &str) -> ParseResult<String> {
-        let arg = self.require(&format!("`{word} NAME`"))?;
+        let arg = self.require(Text::from(format!("`{word} NAME`")))?;
         if arg.text != word {
-            return Err(self.error(arg.span, format!("expected `{word}`, found `{}`", arg.text)));
+            return Err(self.error(arg.span, t!(syntax_expected_word, expected = word, found = arg.text)));
         }
-        self.task("a backup name")
+        self.task(t!(argument_backup))
     }
 
     pub(super) fn duration(&self, text: &str, span: Span, positive: bool) -> ParseResult<Duration> {
         match parse_with_days(text) {
             Some(duration) if !positive || !duration.is_negative() => Ok(duration),
-            Some(_) => Err(self.error(span, format!("the duration `{text}` is negative"))),
+            Some(_) => Err(self.error(span, t!(argument_negative_duration, text))),
             None if text.bytes().all(|byte| byte.is_ascii_digit()) && !text.is_empty() => {
                 let usual = if self.verb == "link" && text.len() > 1 { "ms" } else { "s" };
                 let unit = self.peek().filter(|next| matches!(*next, "ms" | "s" | "m" | "h" | "d")).unwrap_or(usual);
-                Err(ShellError::new(span, format!("the duration `{text}` has no unit"))
-                    .help(format!("did you mean `{text}{unit}`?")))
+                Err(LocatedError::new(span, t!(argument_no_unit, text))
+                    .help(t!(suggest_command, command = format!("{text}{unit}"))))
             }
-            None => Err(self
-                .error(span, format!("`{text}` is not a duration"))
-                .help("use a number and a unit: 300ms, 30s, 1m30s, 2h, 1d")),
+            None => Err(self.error(span, t!(argument_not_duration, text)).help(t!(argument_duration_help))),
         }
     }
 
     pub(super) fn status(&self, text: &str, span: Span) -> ParseResult<u8> {
-        text.parse().map_err(|_| self.error(span, format!("invalid exit status `{text}`: must be between 0 and 255")))
+        text.parse().map_err(|_| self.error(span, t!(argument_invalid_status, text)))
     }
 
     fn port(&self, arg: &Arg) -> ParseResult<u16> {
         match arg.text.parse() {
             Ok(port) if port > 0 => Ok(port),
-            _ => Err(self.error(arg.span, format!("invalid port `{}`: must be between 1 and 65535", arg.text))),
+            _ => Err(self.error(arg.span, t!(argument_invalid_port, word = arg.text))),
         }
     }
 
@@ -146,12 +152,12 @@ impl<'a> Reader<'a> {
         {
             None => Ok(()),
             Some(arg) => {
-                let message = format!("`{}` cannot be used after this lab command", arg.text);
+                let message = t!(argument_operator, operator = arg.text);
                 let help = match arg.text.as_str() {
-                    "|" | ">" | ">>" => "to use its output, put it in parentheses, as in `(hosts) | grep w1`",
-                    _ => "put the next command on a new line, or after `;`",
+                    "|" | ">" | ">>" => t!(argument_pipe_help),
+                    _ => t!(argument_chain_help),
                 };
-                Err(ShellError::new(arg.span, message).help(help))
+                Err(LocatedError::new(arg.span, message).help(help))
             }
         }
     }
@@ -162,7 +168,7 @@ impl<'a> Reader<'a> {
             None => Ok(parsed),
             Some(arg) => {
                 let last = self.args.last().unwrap_or(arg);
-                Err(self.error(arg.span.to(last.span), format!("unexpected argument `{}`", arg.text)))
+                Err(self.error(arg.span.to(last.span), t!(argument_unexpected, word = arg.text)))
             }
         }
     }
@@ -176,7 +182,7 @@ impl<'a> Reader<'a> {
 
     pub(super) fn command(&mut self) -> ParseResult<LabCommand> {
         let Some(head) = self.take() else {
-            return Err(ShellError::new(Span::default(), "expected a lab command"));
+            return Err(LocatedError::new(Span::default(), t!(argument_no_command)));
         };
         let name = match head.text.as_str() {
             "ssh" => return self.ssh("ssh HOST"),
@@ -187,10 +193,10 @@ impl<'a> Reader<'a> {
             name => name,
         };
         let Some(doc) = table().iter().find(|doc| doc.name == name) else {
-            let error = ShellError::new(head.span, format!("unknown lab command `{name}`"));
+            let error = LocatedError::new(head.span, t!(argument_unknown_command, name));
             return Err(match nearest(name, table().iter().map(|doc| doc.name)) {
-                Some(suggestion) => error.help(format!("did you mean `{suggestion}`?")),
-                None => error.help("run `help` for a list"),
+                Some(suggestion) => error.help(t!(suggest_command, command = suggestion)),
+                None => error.help(t!(argument_list_help)),
             });
         };
         self.verb = doc.name;
@@ -201,9 +207,9 @@ impl<'a> Reader<'a> {
         let command = match doc.name {
             "policy" | "queue" | "rebalance" => LabCommand::Scheduling(self.scheduling()?),
             "autoscale" => LabCommand::Autoscale(self.autoscale()?),
-            "heartbeats" => match self.require("`skip` or `all`")? {
+            "heartbeats" => match self.require(either(&["skip", "all"]))? {
                 arg if matches!(arg.text.as_str(), "skip" | "all") => LabCommand::Heartbeats(arg.text == "skip"),
-                arg => return Err(self.error(arg.span, format!("unexpected argument `{}`", arg.text))),
+                arg => return Err(self.error(arg.span, t!(argument_unexpected, word = arg.text))),
             },
             "open" => self.open()?,
             "load" => self.load(is_background)?,
@@ -224,36 +230,39 @@ impl<'a> Reader<'a> {
 
     fn disk(&mut self) -> ParseResult<LabCommand> {
         let host = self.host()?;
-        let arg = self.require("`full`, `exhausted`, `slow=DURATION` or `ok`")?;
+        let arg = self.require(either(&["full", "exhausted", "slow=DURATION", "ok"]))?;
         let state = match (arg.text.as_str(), arg.text.strip_prefix("slow=")) {
             ("full", _) => DiskState::Full,
             ("exhausted", _) => return Ok(LabCommand::DiskExhausted(host)),
             ("ok", _) => DiskState::Ok,
             (_, Some(text)) => DiskState::Slow(self.duration(text, arg.span, true)?),
-            _ => return Err(self.error(arg.span, format!("unknown disk state `{}`", arg.text))),
+            _ => return Err(self.error(arg.span, t!(argument_unknown_disk_state, word = arg.text))),
         };
         Ok(LabCommand::Verb(Verb::Disk { host, state }))
     }
 
     fn save(&mut self) -> ParseResult<LabCommand> {
-        let file = self.task("a file")?;
+        let file = self.task(t!(argument_file))?;
         if self.peek() != Some("as") {
             return Ok(LabCommand::Verb(Verb::Save { file }));
         }
         self.take();
-        Ok(LabCommand::Export { path: file, local: self.task("a local file")? })
+        Ok(LabCommand::Export { path: file, local: self.task(t!(argument_local_file))? })
     }
 
     fn ssh(&mut self, form: &str) -> ParseResult<LabCommand> {
-        let missing = ShellError::new(self.head(), "expected a host").help(format!("usage: `{form}`"));
+        let missing = LocatedError::new(self.head(), t!(syntax_expected, what = t!(argument_host)))
+            .help(t!(syntax_usage, forms = format!("`{form}`")));
         let arg = self.take().ok_or(missing)?;
         // A variable may hold `USER@HOST`.
         let name = Arg { text: arg.text.rsplit('@').next().unwrap_or_default().to_owned(), span: arg.span };
-        self.host_name(&name).map_err(|error| error.help(format!("usage: `{form}`")))?;
+        self.host_name(&name).map_err(|error| error.help(t!(syntax_usage, forms = format!("`{form}`"))))?;
         match self.args.get(self.next) {
             None => Ok(LabCommand::Ssh(arg.text)),
-            Some(extra) => Err(ShellError::new(extra.span, "a command after the host name is not supported here")
-                .help(format!("run `{form}` first; later commands then run on that host"))),
+            Some(extra) => {
+                Err(LocatedError::new(extra.span, t!(argument_remote_command))
+                    .help(t!(argument_remote_command_help, form)))
+            }
         }
     }
 
@@ -262,7 +271,7 @@ impl<'a> Reader<'a> {
             "on" => Verb::On { host: self.host()? },
             "wait" => self.wait()?,
             "kill" => {
-                let name = self.task("a host or a task")?;
+                let name = self.task(t!(argument_host_or_task))?;
                 let target = if self.daemon()? { KillTarget::Daemon(name) } else { KillTarget::Named(name) };
                 Verb::Kill { target }
             }
@@ -271,23 +280,26 @@ impl<'a> Reader<'a> {
             "pause" => Verb::Pause { host: self.host()? },
             "resume" => Verb::Resume { host: self.host()? },
             "crash" => {
-                let task = self.task("a task")?;
+                let task = self.task(t!(argument_task))?;
                 let exit = match self.take() {
                     None => None,
                     Some(arg) if arg.text == "exit" => {
-                        let arg = self.require("an exit status")?;
+                        let arg = self.require(t!(argument_status))?;
                         Some(self.status(&arg.text, arg.span)?)
                     }
                     Some(arg) => match arg.text.strip_prefix("exit=") {
                         Some(status) => Some(self.status(status, arg.span)?),
                         None => {
-                            return Err(self.error(arg.span, format!("expected `exit STATUS`, found `{}`", arg.text)));
+                            return Err(self.error(
+                                arg.span,
+                                t!(syntax_expected_word, expected = "exit STATUS", found = arg.text),
+                            ));
                         }
                     },
                 };
                 Verb::Crash { task, exit }
             }
-            "unhealthy" => Verb::Unhealthy { task: self.task("a task")? },
+            "unhealthy" => Verb::Unhealthy { task: self.task(t!(argument_task))? },
             "partition" => Verb::Partition { groups: self.groups(self.args.len())? },
             "heal" => {
                 let mut hosts = Vec::new();
@@ -299,14 +311,13 @@ impl<'a> Reader<'a> {
             "cut" => self.cut()?,
             "block" => {
                 let host = self.host()?;
-                let arg = self.require("a port")?;
+                let arg = self.require(t!(argument_port))?;
                 let port = self.port(&arg)?;
                 let out = match self.take() {
                     None => false,
                     Some(arg) if arg.text == "out" => true,
                     Some(arg) => {
-                        return Err(self
-                            .error(arg.span, format!("expected `out` or the end of the line, found `{}`", arg.text)));
+                        return Err(self.error(arg.span, t!(argument_not_out, word = arg.text)));
                     }
                 };
                 Verb::Block { host, port, out }
@@ -319,22 +330,22 @@ impl<'a> Reader<'a> {
             "backup" => Verb::Backup { host: self.host()?, name: self.named("as")? },
             "restore" => Verb::Restore { host: self.host()?, name: self.named("from")? },
             "registry" => {
-                let arg = self.require("`down`, `up` or `slow=DURATION`")?;
+                let arg = self.require(either(&["down", "up", "slow=DURATION"]))?;
                 let state = match (arg.text.as_str(), arg.text.strip_prefix("slow=")) {
                     ("down", _) => RegistryState::Down,
                     ("up", _) => RegistryState::Up,
                     (_, Some(text)) => RegistryState::Slow(self.duration(text, arg.span, true)?),
-                    _ => return Err(self.error(arg.span, format!("unknown registry state `{}`", arg.text))),
+                    _ => return Err(self.error(arg.span, t!(argument_unknown_registry_state, word = arg.text))),
                 };
                 Verb::Registry { state, hosts: self.for_hosts(state)? }
             }
             "put" => {
-                let local = self.task("a local file")?;
-                let arg = self.require("`as PATH`")?;
+                let local = self.task(t!(argument_local_file))?;
+                let arg = self.require("`as PATH`".into())?;
                 if arg.text != "as" {
-                    return Err(self.error(arg.span, format!("expected `as`, found `{}`", arg.text)));
+                    return Err(self.error(arg.span, t!(syntax_expected_word, expected = "as", found = arg.text)));
                 }
-                Verb::Put { local, path: self.task("a path on the host")? }
+                Verb::Put { local, path: self.task(t!(argument_path))? }
             }
             "hosts" => Verb::Hosts,
             "look" => Verb::Look {
@@ -344,17 +355,17 @@ impl<'a> Reader<'a> {
                         "raft" => Aspect::Raft,
                         "net" => Aspect::Net,
                         "time" => Aspect::Time,
-                        _ => return Err(self.error(arg.span, format!("unknown view `{}`", arg.text))),
+                        _ => return Err(self.error(arg.span, t!(argument_unknown_view, word = arg.text))),
                     }),
                 },
             },
             "why" => Verb::Why { subject: self.rest().map(|arg| arg.text).unwrap_or_default() },
-            "mark" => Verb::Mark { name: self.rest_or("a name")?.text },
-            "note" => Verb::Note { text: self.rest_or("the text of the note")?.text },
+            "mark" => Verb::Mark { name: self.rest_or(t!(argument_name))?.text },
+            "note" => Verb::Note { text: self.rest_or(t!(argument_note))?.text },
             "undo" => Verb::Undo,
             "fork" => Verb::Fork,
             "seek" => {
-                let arg = self.require("a time since the start, or a mark")?;
+                let arg = self.require(t!(argument_time_or_mark))?;
                 let numeric = arg.text.starts_with(|c: char| c.is_ascii_digit() || "+-.".contains(c));
                 let to = match Duration::parse(&arg.text) {
                     Err(_) if !numeric => SeekTarget::Mark(arg.text),
@@ -370,7 +381,7 @@ impl<'a> Reader<'a> {
     fn for_hosts(&mut self, state: RegistryState) -> ParseResult<Vec<String>> {
         let Some(arg) = self.take() else { return Ok(Vec::new()) };
         if arg.text != "for" || matches!(state, RegistryState::Slow(_)) {
-            return Err(self.error(arg.span, format!("unexpected argument `{}`", arg.text)));
+            return Err(self.error(arg.span, t!(argument_unexpected, word = arg.text)));
         }
         let mut hosts = vec![self.host()?];
         while let Some(arg) = self.take() {
@@ -379,8 +390,8 @@ impl<'a> Reader<'a> {
         Ok(hosts)
     }
 
-    fn rest_or(&mut self, what: &str) -> ParseResult<Arg> {
-        let missing = self.error(self.head(), format!("`{}` needs {what}", self.verb));
+    fn rest_or(&mut self, what: Text) -> ParseResult<Arg> {
+        let missing = self.error(self.head(), self.needs(what));
         self.rest().filter(|arg| !arg.text.is_empty()).ok_or(missing)
     }
 
@@ -388,12 +399,12 @@ impl<'a> Reader<'a> {
         match self.take() {
             None => Ok(false),
             Some(arg) if arg.text == "daemon" => Ok(true),
-            Some(arg) => Err(self.error(arg.span, format!("unexpected argument `{}`", arg.text))),
+            Some(arg) => Err(self.error(arg.span, t!(argument_unexpected, word = arg.text))),
         }
     }
 
     fn wait(&mut self) -> ParseResult<Verb> {
-        let arg = self.require("a duration or a condition")?;
+        let arg = self.require(t!(argument_duration_or_condition))?;
         if arg.text != "until" {
             return Ok(Verb::Wait(self.duration(&arg.text, arg.span, true)?));
         }
@@ -406,7 +417,7 @@ impl<'a> Reader<'a> {
         {
             if at + 3 == count {
                 let span = self.args[at].span.to(self.args[at + 2].span);
-                return Err(self.error(span, "expected a duration after `for up to`"));
+                return Err(self.error(span, t!(argument_no_limit)));
             }
             if at + 4 == count {
                 let arg = &self.args[at + 3];
@@ -416,7 +427,7 @@ impl<'a> Reader<'a> {
         }
         let start = self.args.get(self.next).map_or(stop, |arg| arg.span.start);
         if start >= stop {
-            return Err(self.error(arg.span, "expected a condition after `until`"));
+            return Err(self.error(arg.span, t!(argument_no_condition)));
         }
         let condition = unquoted(self.line, start, stop);
         self.next = count;
@@ -434,7 +445,7 @@ impl<'a> Reader<'a> {
             for (index, part) in arg.text.split('|').enumerate() {
                 if index > 0 {
                     if groups.last().is_some_and(Vec::is_empty) {
-                        return Err(self.error(arg.span, "expected hosts before `|`"));
+                        return Err(self.error(arg.span, t!(argument_no_hosts_before)));
                     }
                     groups.push(Vec::new());
                 }
@@ -444,7 +455,7 @@ impl<'a> Reader<'a> {
                 }
                 let host = self.host_name(&Arg { text: part.to_string(), span: arg.span })?;
                 if groups.iter().flatten().any(|other| *other == host) {
-                    return Err(self.error(arg.span, format!("`{host}` is listed twice")));
+                    return Err(self.error(arg.span, t!(argument_twice, name = host)));
                 }
                 if let Some(group) = groups.last_mut() {
                     group.push(host);
@@ -453,13 +464,13 @@ impl<'a> Reader<'a> {
         }
         if groups.last().is_some_and(Vec::is_empty) {
             return Err(if groups.len() == 1 {
-                self.error(last, "`partition` needs hosts")
+                self.error(last, self.needs(t!(argument_hosts)))
             } else {
-                self.error(last, "expected hosts after `|`")
+                self.error(last, t!(argument_no_hosts_after))
             });
         }
         if groups.len() < 2 {
-            return Err(self.error(last, "a partition needs at least two groups of hosts"));
+            return Err(self.error(last, t!(argument_one_group)));
         }
         Ok(groups)
     }
@@ -483,14 +494,14 @@ impl<'a> Reader<'a> {
                 Ok(Verb::Cut { to: self.other_host(&from, to)?, from })
             }
             [from, arrow] if arrow.text == "->" && from.text != "->" => {
-                Err(self.error(arrow.span, "expected a host after `->`"))
+                Err(self.error(arrow.span, t!(argument_no_target)))
             }
             [_, other, ..] if other.text != "->" => {
-                Err(self.error(other.span, format!("expected `->`, found `{}`", other.text)))
+                Err(self.error(other.span, t!(syntax_expected_word, expected = "->", found = other.text)))
             }
-            [_, _, _, extra, ..] => Err(self.error(extra.span, format!("unexpected argument `{}`", extra.text))),
-            [first, ..] => Err(self.error(first.span, "expected `->` and a second host")),
-            [] => Err(self.error(self.head(), "`cut` needs two hosts")),
+            [_, _, _, extra, ..] => Err(self.error(extra.span, t!(argument_unexpected, word = extra.text))),
+            [first, ..] => Err(self.error(first.span, t!(argument_no_arrow))),
+            [] => Err(self.error(self.head(), self.needs(t!(argument_two_hosts)))),
         }
     }
 
@@ -499,16 +510,22 @@ impl<'a> Reader<'a> {
         let Some(arg) = self.take() else { return Ok(None) };
         let (key, value) = arg.text.split_once('=').unwrap_or((arg.text.as_str(), ""));
         if !keys.contains(&key) {
-            let suggestion =
-                nearest(key, keys.iter().copied()).map(|suggestion| format!("; did you mean `{suggestion}`?"));
-            let message = format!("unknown option `{key}`{}", suggestion.unwrap_or_default());
-            return Err(self.error(arg.span, message));
+            let mut parts = vec![t!(argument_unknown_option, key)];
+            parts.extend(nearest(key, keys.iter().copied()).map(|command| t!(suggest_command, command)));
+            return Err(self.error(arg.span, Text::join(parts, "; ")));
         }
         if value.is_empty() {
-            return Err(self.error(arg.span, format!("expected a value: `{key}=...`")));
+            return Err(self.error(arg.span, t!(argument_no_value, key)));
         }
         Ok(Some((key.to_string(), value.to_string(), arg.span)))
     }
+}
+
+/// Lists words as "`a`, `b` or `c`".
+fn either(words: &[&str]) -> Text {
+    let mut quoted: Vec<String> = words.iter().map(|word| format!("`{word}`")).collect();
+    let last = quoted.pop().unwrap_or_default();
+    t!(syntax_or, rest = quoted.join(", "), last)
 }
 
 /// Parses a duration as Docker does, but with days before the other units: `1d12h`.

@@ -1,7 +1,7 @@
 //! Shell variables in lab commands: their expansion, and the syntax check of a command before their values are known.
 
 use super::extent::substitutions;
-use super::{LabCommand, ShellError, Span, isolated_hosts, leader_mentions, mask_substitutions, parse_command};
+use super::{LabCommand, LocatedError, Span, isolated_hosts, leader_mentions, mask_substitutions, parse_command};
 
 /// Values of each type that an argument can have, tried in place of a variable.
 const SAMPLES: [&str; 11] = ["1", "1s", "+1s", "1%", "1/s", "http://a/", "loss=1%", "ok", "up", "daemon", "out"];
@@ -42,7 +42,7 @@ pub fn expand_variables(line: &str, value: impl Fn(&str) -> Option<String>) -> O
 /// Parses a lab command before it runs. Only an error in its literal text is reported.
 ///
 /// The result is that of [`parse_with_samples`], or `None` for a partition whose second group is implied.
-pub(crate) fn parse_unexpanded(line: &str) -> Result<Option<LabCommand>, ShellError> {
+pub(crate) fn parse_unexpanded(line: &str) -> Result<Option<LabCommand>, LocatedError> {
     let line = mask_substitutions(line);
     if isolated_hosts(&line).is_some_and(|hosts| !hosts.is_empty()) {
         return parse_with_samples(&format!("{line} | $others")).map(|_| None);
@@ -52,10 +52,10 @@ pub(crate) fn parse_unexpanded(line: &str) -> Result<Option<LabCommand>, ShellEr
 
 /// A variable that the parser rejects is replaced with sample values until one fits. The result has the right variant
 /// and literal arguments; the other arguments are placeholders. It is `None` if no sample fits.
-pub(crate) fn parse_with_samples(line: &str) -> Result<Option<LabCommand>, ShellError> {
+pub(crate) fn parse_with_samples(line: &str) -> Result<Option<LabCommand>, LocatedError> {
     let written: Vec<Span> = parameters(line).map(|(span, _)| span).collect();
     let mut rejections = vec![0; written.len()];
-    let mut previous: Option<ShellError> = None;
+    let mut previous: Option<LocatedError> = None;
     for _ in 0..MAX_ATTEMPTS {
         let (text, replaced) = with_samples(line, &written, &rejections);
         let mut error = match parse_command(&text) {
@@ -72,7 +72,9 @@ pub(crate) fn parse_with_samples(line: &str) -> Result<Option<LabCommand>, Shell
             }
             // In `latncy=$delay`, the error is the same for every value.
             let has_literal_prefix = error.span.start < replaced[first].start;
-            if !has_literal_prefix || previous.is_none_or(|previous| previous.message != error.message) {
+            if !has_literal_prefix
+                || previous.is_none_or(|previous| previous.message.to_string() != error.message.to_string())
+            {
                 return Ok(None);
             }
         }

@@ -2,6 +2,7 @@
 
 use super::{Arg, Duration, ParseResult, Reader, nearest};
 use crate::engine::limits::MAX_REPLICAS;
+use crate::i18n::{Text, t};
 use crate::swarm::autoscaler::{Rule, Target};
 use std::ops::RangeInclusive;
 
@@ -26,10 +27,10 @@ impl Reader<'_> {
     pub(super) fn autoscale(&mut self) -> ParseResult<AutoscaleCommand> {
         match self.peek() {
             None => return Ok(AutoscaleCommand::List),
-            Some(word) if word.contains('=') => return Err(self.error(self.head(), "`autoscale` needs a service")),
+            Some(word) if word.contains('=') => return Err(self.error(self.head(), self.needs(t!(argument_service)))),
             Some(_) => {}
         }
-        let service = self.task("a service")?;
+        let service = self.task(t!(argument_service))?;
         match self.peek() {
             None => Ok(AutoscaleCommand::Show(service)),
             Some("off") => {
@@ -47,17 +48,18 @@ impl Reader<'_> {
             self.autoscale_option(&arg, &mut rule)?;
         }
         match rule.max {
-            0 => Err(self.error(self.head(), "`autoscale` needs `max=N`, the most replicas to run")),
-            max if max < rule.min => Err(self.error(span, format!("min={} is greater than max={max}", rule.min))),
+            0 => Err(self.error(self.head(), self.needs(t!(argument_most_replicas)))),
+            max if max < rule.min => Err(self.error(span, t!(argument_min_above_max, min = rule.min, max))),
             _ => Ok(rule),
         }
     }
 
     fn autoscale_option(&self, arg: &Arg, rule: &mut Rule) -> ParseResult<()> {
         let (key, value) = arg.text.split_once('=').unwrap_or((arg.text.as_str(), ""));
-        let invalid = |expected: &str| self.error(arg.span, format!("`{key}` must be {expected}; found `{value}`"));
+        let invalid = |expected: Text| self.error(arg.span, t!(argument_must_be, key, expected, value));
         let replicas = || {
-            number(value, "", 1..=MAX_REPLICAS).ok_or_else(|| invalid(&format!("a number from 1 to {MAX_REPLICAS}")))
+            number(value, "", 1..=MAX_REPLICAS)
+                .ok_or_else(|| invalid(t!(argument_number_range, min = 1, max = MAX_REPLICAS)))
         };
         match key {
             "min" => rule.min = replicas()?,
@@ -65,21 +67,19 @@ impl Reader<'_> {
             "cpu" => {
                 let millicores = || number(value, "m", 1..=1_000_000).map(Target::Millicores);
                 let target = number(value, "%", 1..=10_000).map(Target::Percent).or_else(millicores);
-                rule.target =
-                    target.ok_or_else(|| invalid("a whole percentage such as 60%, or millicores such as 250m"))?;
+                rule.target = target.ok_or_else(|| invalid(t!(argument_cpu_target)))?;
             }
             "tolerance" => {
-                rule.tolerance =
-                    number(value, "%", 0..=99).ok_or_else(|| invalid("a whole percentage from 0% to 99%"))?;
+                rule.tolerance = number(value, "%", 0..=99).ok_or_else(|| invalid(t!(argument_tolerance)))?;
             }
             "window" => {
                 let window = Some(self.duration(value, arg.span, true)?).filter(|window| *window <= MAX_WINDOW);
-                rule.window = window.ok_or_else(|| invalid("at most 1h"))?;
+                rule.window = window.ok_or_else(|| invalid(t!(argument_window)))?;
             }
             _ => {
-                let error = self.error(arg.span, format!("unexpected argument `{}`", arg.text));
+                let error = self.error(arg.span, t!(argument_unexpected, word = arg.text));
                 return Err(match nearest(key, OPTIONS) {
-                    Some(near) => error.help(format!("did you mean `{near}=`?")),
+                    Some(near) => error.help(t!(suggest_command, command = format!("{near}="))),
                     None => error,
                 });
             }

@@ -5,14 +5,15 @@
 use super::super::super::amount::decimal;
 use super::super::words::Arg;
 use super::super::{ClockChange, Verb};
-use super::{LabCommand, ParseResult, Reader, parse_with_days};
+use super::{LabCommand, ParseResult, Reader, either, parse_with_days};
 use crate::engine::Duration;
+use crate::i18n::t;
 use crate::swarm::world::Clock;
 
 impl Reader<'_> {
     pub(super) fn clock(&mut self) -> ParseResult<LabCommand> {
         let host = self.host()?;
-        let arg = self.require("`+DURATION`, `-DURATION`, `drift=Nppm` or `ok`")?;
+        let arg = self.require(either(&["+DURATION", "-DURATION", "drift=Nppm", "ok"]))?;
         if arg.text == "ok" {
             return Ok(LabCommand::ClockOk(host));
         }
@@ -25,15 +26,14 @@ impl Reader<'_> {
             match ppb.and_then(|ppb| i64::try_from(ppb).ok()).filter(|&ppb| ppb <= 100_000_000) {
                 Some(ppb) => ClockChange::Drift(sign * ppb),
                 None => {
-                    let message =
-                        format!("invalid drift `{value}`: expected a value such as 50ppm or -12.5ppm, up to 100000ppm");
+                    let message = t!(argument_invalid_drift, value);
                     return Err(self.error(arg.span, message));
                 }
             }
         } else if arg.text.starts_with(['+', '-']) {
             ClockChange::Jump(self.jump(&arg)?)
         } else {
-            return Err(self.error(arg.span, format!("expected a clock offset or drift, found `{}`", arg.text)));
+            return Err(self.error(arg.span, t!(argument_not_clock_change, word = arg.text)));
         };
         Ok(LabCommand::Verb(Verb::Clock { host, change }))
     }
@@ -47,7 +47,7 @@ impl Reader<'_> {
             Some(offset) if offset <= Clock::FURTHEST && -offset <= Clock::FURTHEST => Ok(offset),
             None if !hours => self.duration(&arg.text, arg.span, false),
             _ => {
-                let message = format!("`{}` exceeds the maximum clock offset of 876000h (100 years)", arg.text);
+                let message = t!(argument_clock_too_far, word = arg.text);
                 Err(self.error(arg.span, message))
             }
         }

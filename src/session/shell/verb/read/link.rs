@@ -3,6 +3,7 @@
 use super::super::LinkChange;
 use super::{LabCommand, LinkState, ParseResult, Reader, Share, Verb};
 use crate::engine::Duration;
+use crate::i18n::t;
 
 fn is_setting(word: &str) -> bool {
     word.contains('=') || matches!(word, "up" | "down" | "ok")
@@ -37,7 +38,7 @@ impl Reader<'_> {
         if self.peek().is_none_or(|word| word.contains('=') || (is_last && is_setting(word))) {
             return Ok(vec![vec![first]]);
         }
-        let second = self.require("a host")?;
+        let second = self.require(t!(argument_host))?;
         let second = self.other_host(&first, &second)?;
         Ok(vec![vec![first], vec![second]])
     }
@@ -52,7 +53,7 @@ impl Reader<'_> {
             (_, Some(text)) => {
                 let every = self.duration(text, arg.span, true)?;
                 if every < Duration::from_millis(1) {
-                    return Err(self.error(arg.span, "the flap interval must be at least 1ms"));
+                    return Err(self.error(arg.span, t!(argument_short_flap)));
                 }
                 LinkState::Flaps(Some(every))
             }
@@ -69,28 +70,21 @@ impl Reader<'_> {
         let (mut latency, mut jitter, mut loss, mut duplicate, mut mtu) = (None, None, None, None, None);
         let from = self.next;
         while let Some((key, value, span)) = self.setting(&["latency", "jitter", "loss", "duplicate", "mtu"])? {
-            let share = || {
-                Share::parse(&value).ok_or_else(|| {
-                    self.error(
-                        span,
-                        format!("invalid percentage `{value}`: must be between 0% and 100%, with the % sign"),
-                    )
-                })
-            };
+            let share = || Share::parse(&value).ok_or_else(|| self.error(span, t!(argument_invalid_share, value)));
             match key.as_str() {
                 "latency" => latency = Some(self.duration(&value, span, true)?),
                 "jitter" => jitter = Some(self.duration(&value, span, true)?),
                 "loss" => loss = Some(share()?),
                 "mtu" => {
                     let bytes = value.parse().ok().filter(|bytes| (576..=9_000).contains(bytes));
-                    let invalid = || self.error(span, format!("invalid MTU `{value}`: must be between 576 and 9000"));
+                    let invalid = || self.error(span, t!(argument_invalid_mtu, value));
                     mtu = Some(bytes.ok_or_else(invalid)?);
                 }
                 _ => duplicate = Some(share()?),
             }
         }
         if self.next == from {
-            self.require("a setting (latency, jitter, loss, duplicate, mtu, `down`, `up`, `ok` or `flap=DURATION`)")?;
+            self.require(t!(argument_link_setting))?;
         }
         Ok(Verb::Link { a, b, latency, jitter, loss, duplicate, mtu })
     }

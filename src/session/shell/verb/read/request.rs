@@ -1,7 +1,8 @@
 //! Parses `open` and `load`.
 
-use super::{Arg, LabCommand, ParseResult, Reader, Span, Verb};
+use super::{Arg, LabCommand, ParseResult, Reader, Span, Verb, either};
 use crate::engine::Duration;
+use crate::i18n::{Text, t};
 use crate::session::shell::amount::Rate;
 use crate::session::shell::verb::{LoadOptions, RequestOptions};
 
@@ -41,15 +42,15 @@ impl Reader<'_> {
                 arg.text.split_once('=').map_or((&*arg.text, None), |(name, value)| (name, Some(value)));
             let value = match (name, inline) {
                 ("--times" | "--host", Some(text)) => Arg { text: text.to_owned(), span: arg.span },
-                ("--times", None) => self.require("a number")?,
-                ("--host", None) => self.require("a host name")?,
-                _ => return Err(self.error(arg.span, format!("unexpected argument `{}`", arg.text))),
+                ("--times", None) => self.require(t!(argument_number))?,
+                ("--host", None) => self.require(t!(argument_host_name))?,
+                _ => return Err(self.error(arg.span, t!(argument_unexpected, word = arg.text))),
             };
             match value.text.parse() {
                 _ if name == "--host" => header = Some(self.host_word(&value.text, value.span)?),
                 Ok(count @ 1..=1_000_000) => times = count,
                 _ => {
-                    let message = format!("invalid number `{}`: must be between 1 and 1000000", value.text);
+                    let message = t!(argument_invalid_count, word = value.text);
                     return Err(self.error(value.span, message));
                 }
             }
@@ -75,8 +76,7 @@ impl Reader<'_> {
     pub(super) fn stop_loads(&mut self) -> ParseResult<LabCommand> {
         let mut numbers = Vec::new();
         while let Some(arg) = self.take() {
-            let invalid =
-                || self.error(arg.span, format!("`{}` is not the number of a load; `load` lists them", arg.text));
+            let invalid = || self.error(arg.span, t!(argument_not_load, word = arg.text));
             numbers.push(arg.text.trim_start_matches('%').parse().map_err(|_| invalid())?);
         }
         Ok(LabCommand::Background(BackgroundCommand::Stop(numbers)))
@@ -97,41 +97,41 @@ impl Reader<'_> {
         let (mut rate, mut length, mut header, mut from) = (None, None, None, None);
         let mut load = LoadOptions { background, ..LoadOptions::default() };
         while let Some((key, value, span)) = self.setting(&LOAD_KEYS)? {
-            let invalid = |expected: &str| self.error(span, format!("invalid {key} `{value}`: expected {expected}"));
+            let invalid = |expected: Text| self.error(span, t!(argument_invalid_value, key, value, expected));
             let wait = |min: Duration| match self.duration(&value, span, true)? {
                 time if (min..=MAX_CLIENT_WAIT).contains(&time) => Ok(time),
-                _ => Err(invalid(&format!("a duration from {min} to {MAX_CLIENT_WAIT}"))),
+                _ => Err(invalid(t!(argument_duration_range, min, limit = MAX_CLIENT_WAIT))),
             };
             match key.as_str() {
                 "rate" => {
-                    let expected =
-                        if value.contains("..") { "a ramp such as 10..200/s" } else { "a value such as 200/s" };
+                    let expected = if value.contains("..") { t!(argument_ramp) } else { t!(argument_rate) };
                     let (highest, ramp) = rate_or_ramp(&value).ok_or_else(|| invalid(expected))?;
                     (rate, load.ramp) = (Some(highest), ramp);
                 }
                 "from" if url.host.contains(',') => {
-                    return Err(self.error(span, "with `from`, the URL must have one host, such as a service name"));
+                    return Err(self.error(span, t!(argument_from_several)));
                 }
                 "from" => from = Some(self.host_word(&value, span)?),
                 "host" => header = Some(self.host_word(&value, span)?),
                 "arrivals" if matches!(&*value, "fixed" | "poisson") => load.poisson = value == "poisson",
-                "arrivals" => return Err(invalid("`fixed` or `poisson`")),
+                "arrivals" => return Err(invalid(either(&["fixed", "poisson"]))),
                 "timeout" => load.timeout = Some(wait(Duration::from_millis(1))?),
                 "backoff" => load.backoff = wait(Duration::ZERO)?,
                 "retries" => {
                     let retries = value.parse().ok().filter(|retries| *retries <= MAX_RETRIES);
-                    load.retries = retries.ok_or_else(|| invalid(&format!("a number from 0 to {MAX_RETRIES}")))?;
+                    load.retries =
+                        retries.ok_or_else(|| invalid(t!(argument_number_range, min = 0, max = MAX_RETRIES)))?;
                 }
                 _ => length = Some(self.duration(&value, span, true)?),
             }
         }
         let end = Span::new(self.line.trim_end().len(), self.line.trim_end().len());
-        let Some(rate) = rate else { return Err(self.error(end, "`rate=N/s` is missing")) };
+        let Some(rate) = rate else { return Err(self.error(end, t!(argument_no_rate))) };
         load.endless = length.is_none();
         if load.endless && !background {
-            return Err(self.error(end, "`for=DURATION` is missing; or add `&` to send until `load stop`"));
+            return Err(self.error(end, t!(argument_no_length)));
         } else if load.endless && load.ramp.is_some() {
-            return Err(self.error(end, "a ramp needs `for=DURATION`"));
+            return Err(self.error(end, t!(argument_endless_ramp)));
         }
         let length = length.unwrap_or_default();
         let verb = Verb::Load { url: url.text, host: url.host, port: url.port, path: url.path, rate, length };
@@ -144,11 +144,11 @@ impl Reader<'_> {
     }
 
     fn url(&mut self, max_hosts: usize) -> ParseResult<Url> {
-        let arg = self.require("a URL such as http://w1:8080/")?;
+        let arg = self.require(t!(argument_url))?;
         // The scheme is optional, as in browsers and curl.
         let rest = arg.text.strip_prefix("http://").unwrap_or(&arg.text);
         if rest.contains("://") {
-            return Err(self.error(arg.span, format!("`{}` does not begin with http://", arg.text)));
+            return Err(self.error(arg.span, t!(argument_not_http, word = arg.text)));
         }
         let (authority, path) = match rest.find('/') {
             Some(at) => (&rest[..at], &rest[at..]),

@@ -1,7 +1,7 @@
 //! Parses the `policy`, `queue` and `rebalance` commands.
 
-use super::{Duration, ParseResult, Reader, ShellError, Span, nearest, unquoted};
-use crate::predicate::ConditionError;
+use super::{Duration, LocatedError, ParseResult, Reader, Span, either, nearest, unquoted};
+use crate::i18n::{Text, t};
 use crate::session::scheduling::{
     POLICIES, blocking_order, check_name, check_order_name, custom, custom_order, named_order, unknown_order,
 };
@@ -22,12 +22,12 @@ fn blocking_name(head: &str) -> Option<&str> {
     (word == QueueOrder::BLOCKING).then_some(name.trim_end())
 }
 
-fn check_order_head(head: &str) -> Result<(), String> {
+fn check_order_head(head: &str) -> Result<(), Text> {
     check_order_name(blocking_name(head).unwrap_or(head))
 }
 
 /// Builds the order of `NAME [blocking] = SORT_KEY`.
-fn defined_order(head: &str, source: &str) -> Result<QueueOrder, ConditionError> {
+fn defined_order(head: &str, source: &str) -> Result<QueueOrder, LocatedError> {
     match blocking_name(head) {
         Some(name) => Ok(custom_order(name, source)?.blocking().unwrap_or_default()),
         None => custom_order(head, source),
@@ -47,17 +47,14 @@ impl Reader<'_> {
     fn definition<T>(
         &mut self,
         first: Span,
-        check: fn(&str) -> Result<(), String>,
-        parse: fn(&str, &str) -> Result<T, ConditionError>,
+        check: fn(&str) -> Result<(), Text>,
+        parse: fn(&str, &str) -> Result<T, LocatedError>,
     ) -> ParseResult<Option<T>> {
         let Some((name, source)) = self.line[first.start..].split_once('=') else { return Ok(None) };
         check(name.trim_end()).map_err(|message| self.error(first, message))?;
         self.next = self.args.len();
         let source = unquoted(self.line, self.line.len() - source.trim_start().len(), self.line.len());
-        parse(name.trim_end(), &source.text).map(Some).map_err(|error| {
-            let span = Span::new(error.span.0, error.span.1).shifted(source.span.start);
-            ShellError { help: error.help, ..ShellError::new(span, error.message) }
-        })
+        parse(name.trim_end(), &source.text).map(Some).map_err(|error| error.shifted(source.span.start))
     }
 
     fn queue_order(&mut self) -> ParseResult<Option<QueueOrder>> {
@@ -66,9 +63,9 @@ impl Reader<'_> {
             return Ok(Some(order));
         }
         self.no_operators()?;
-        let help = "define your own with `queue NAME = SORT_KEY`; see `help queue`".to_owned();
+        let help = t!(argument_queue_help);
         let order =
-            named_order(&arg.text).ok_or_else(|| ShellError::new(arg.span, unknown_order(&arg.text)).help(help))?;
+            named_order(&arg.text).ok_or_else(|| LocatedError::new(arg.span, unknown_order(&arg.text)).help(help))?;
         if self.peek() != Some(QueueOrder::BLOCKING) {
             return self.finish(Some(order));
         }
@@ -84,10 +81,10 @@ impl Reader<'_> {
         }
         self.no_operators()?;
         let strategy = Strategy::named(&arg.text).ok_or_else(|| {
-            let message = format!("unknown policy `{}`; expected one of {}", arg.text, POLICIES.join(", "));
-            ShellError::new(arg.span, message).help(match nearest(&arg.text, POLICIES) {
-                Some(near) => format!("did you mean `{near}`?"),
-                None => "define your own with `policy NAME = SCORE`; see `help policy`".to_owned(),
+            let message = t!(argument_unknown_policy, word = arg.text, names = POLICIES.join(", "));
+            LocatedError::new(arg.span, message).help(match nearest(&arg.text, POLICIES) {
+                Some(near) => t!(suggest_command, command = near),
+                None => t!(argument_policy_help),
             })
         })?;
         self.finish(Some(strategy))
@@ -109,19 +106,19 @@ impl Reader<'_> {
                 Some(("every", value)) => {
                     let every = self.duration(value, arg.span, true)?;
                     if !(Duration::from_secs(1)..=Duration::from_hours(24)).contains(&every) {
-                        return Err(self.error(arg.span, "the interval must be between 1s and 24h"));
+                        return Err(self.error(arg.span, t!(argument_invalid_interval)));
                     }
                     config.every = Some(every);
                 }
                 Some(("budget", value)) => match value.parse() {
                     Ok(budget @ 1..) => config.budget = budget,
-                    _ => return Err(self.error(arg.span, "the budget must be a number of replicas, at least 1")),
+                    _ => return Err(self.error(arg.span, t!(argument_invalid_budget))),
                 },
-                _ => return Err(self.error(arg.span, format!("unexpected argument `{}`", arg.text))),
+                _ => return Err(self.error(arg.span, t!(argument_unexpected, word = arg.text))),
             }
         }
         if !config.is_on() {
-            return Err(self.error(self.head(), "`rebalance` needs `on-join` or `every=DURATION`"));
+            return Err(self.error(self.head(), self.needs(either(&["on-join", "every=DURATION"]))));
         }
         Ok(Some(config))
     }

@@ -1,6 +1,7 @@
 //! Parses `kill` and `boot` with several names.
 
 use super::{KillTarget, LabCommand, ParseResult, Reader, Verb};
+use crate::i18n::t;
 
 impl Reader<'_> {
     /// Whether the line is a `kill` or a `boot` with a second name.
@@ -16,9 +17,9 @@ impl Reader<'_> {
         let mut names = Vec::new();
         while names.is_empty() || self.peek().is_some_and(|word| word != "daemon") {
             let span = self.args[self.next].span;
-            let name = if is_kill { self.task("a host or a task")? } else { self.host()? };
+            let name = if is_kill { self.task(t!(argument_host_or_task))? } else { self.host()? };
             if names.contains(&name) {
-                return Err(self.error(span, format!("`{name}` is listed twice")));
+                return Err(self.error(span, t!(argument_twice, name)));
             }
             names.push(name);
         }
