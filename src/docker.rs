@@ -114,6 +114,9 @@ pub enum PromptKind {
     Secret,
 }
 
+/// The commands that can open a shell in a container. Any other that reads the terminal has asked a question.
+pub(crate) const SHELL_VERBS: [&str; 4] = ["attach", "exec", "run", "start"];
+
 /// What the session must do for a client.
 #[derive(Clone, Debug)]
 pub(crate) enum Action {
@@ -418,8 +421,8 @@ impl Client {
     pub fn asks(&self) -> Option<PromptKind> {
         self.awaits_terminal_input().then(|| match self.verb() {
             "unlock" => PromptKind::Secret,
-            "prune" | "login" => PromptKind::Answer,
-            _ => PromptKind::Command,
+            verb if SHELL_VERBS.contains(&verb) => PromptKind::Command,
+            _ => PromptKind::Answer,
         })
     }
 

@@ -3,7 +3,7 @@
 use super::shell::{LabCommand, Verb, lab_command, parse_script};
 use super::terminal::Process;
 use super::{Input, Session, Terminal, TerminalId, Timeline};
-use crate::docker::PromptKind;
+use crate::docker::{PromptKind, SHELL_VERBS};
 use crate::engine::Duration;
 use crate::shell::syntax::Command;
 
@@ -38,6 +38,12 @@ impl Timeline {
         }
     }
 
+    /// Whether a command has asked a question. Only a single line that is entered from now on answers it. Lines that
+    /// were pasted together or typed ahead wait, and run after the command. A container's shell does take them.
+    pub(crate) fn awaits_answer(&self, id: TerminalId) -> bool {
+        !self.is_past() && matches!(self.present().terminal(id).asks(), Some(PromptKind::Answer | PromptKind::Secret))
+    }
+
     /// Whether Ctrl-C interrupts a command. At a prompt, including a container's, it only clears the line.
     pub(crate) fn is_interruptible(&self, id: TerminalId) -> bool {
         let terminal = self.present().terminal(id);
@@ -53,7 +59,7 @@ impl Terminal {
             Some(Process::Docker { args, .. }) => args,
             _ => return false,
         };
-        args.iter().any(|word| ["attach", "exec", "run", "start"].contains(&word.as_str()))
+        args.iter().any(|word| SHELL_VERBS.contains(&word.as_str()))
     }
 }
 

@@ -6,11 +6,20 @@ use crossterm::event;
 
 pub use event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 
-/// Windows reports AltGr as Ctrl-Alt. This returns such a character as a plain key, and any other key unchanged.
-pub(crate) fn without_altgr(key: &KeyEvent) -> KeyEvent {
-    let is_altgr =
-        matches!(key.code, KeyCode::Char(_)) && key.modifiers.contains(KeyModifiers::CONTROL | KeyModifiers::ALT);
-    if is_altgr { KeyEvent::new(key.code, KeyModifiers::NONE) } else { *key }
+/// Undoes what the keyboard layout does to modifiers. Every reader of keys calls this first.
+///
+/// Windows reports AltGr as Ctrl-Alt, so such a character becomes a plain key. It also reports Ctrl-D as Ctrl-в in the
+/// Russian layout, so a letter with Ctrl or Alt becomes the Latin one on the same key.
+pub(crate) fn without_layout(key: &KeyEvent) -> KeyEvent {
+    let KeyCode::Char(letter) = key.code else { return *key };
+    let modifiers = KeyModifiers::CONTROL | KeyModifiers::ALT;
+    if key.modifiers.contains(modifiers) {
+        KeyEvent::new(key.code, KeyModifiers::NONE)
+    } else if key.modifiers.intersects(modifiers) {
+        KeyEvent::new(KeyCode::Char(super::keymap::latin(letter)), key.modifiers)
+    } else {
+        *key
+    }
 }
 
 #[cfg(not(feature = "native"))]

@@ -256,7 +256,7 @@ impl Welcome {
 
     /// Handles a key. Breaks with the chosen item, or with `None` if the user quits.
     pub fn press(&mut self, key: &KeyEvent, _size: Rect) -> ControlFlow<Option<MenuItem>> {
-        let key = &super::input::without_altgr(key);
+        let key = &super::input::without_layout(key);
         if keymap::name(key).as_deref() == Some("ctrl-c") && self.query.is_none() {
             return Break(None);
         }

@@ -2,6 +2,7 @@
 
 use super::{COMMAND_LIMIT, PromptInput, ShellFrontend, stdout};
 use crate::engine::Duration;
+use crate::i18n::t;
 use crate::session::{Session, Stop, TerminalId};
 
 impl ShellFrontend<'_> {
@@ -11,9 +12,9 @@ impl ShellFrontend<'_> {
             return false;
         }
         let now = self.timeline.now();
-        let question = format!("You are viewing the past ({now}). Start a new branch from here? [y/N] ");
+        let question = t!(prompt_fork_question, now).render(self.timeline.locale()) + " [y/N] ";
         let answer = match &mut self.tty {
-            Some(tty) => match tty.read_answer(&question) {
+            Some(tty) => match tty.ask(&question) {
                 PromptInput::Line(answer) => answer,
                 PromptInput::Interrupt { .. } | PromptInput::Detach | PromptInput::End => String::new(),
             },
@@ -37,7 +38,9 @@ impl ShellFrontend<'_> {
             has_failed_to_save |= !self.save(&session.take_exports(), &session.take_saves());
             match stop {
                 Stop::Idle => break,
-                Stop::Wants => session.refuse_file_requests("commands cannot read input while you view the past"),
+                Stop::Wants => {
+                    session.refuse_file_requests(&t!(prompt_no_input_in_past).render(self.timeline.locale()))
+                }
                 Stop::Broken(text) => {
                     errln!("{text}");
                     break;

@@ -1,8 +1,9 @@
-//! Gives each command of a pasted block to whatever reads the terminal then: the lesson, the shell or a container.
+//! Gives each command of a pasted block to whatever reads commands then: the lesson, the shell or a container.
 
 use super::{PromptInput, ShellFrontend, Terminal};
 use crate::docker::{DETACH_KEYS, PromptKind};
 use crate::engine::limits;
+use crate::i18n::t;
 use crate::session::keyboard::END_OF_INPUT;
 use crate::session::mistakes::not_run;
 use crate::session::shell::steps;
@@ -14,7 +15,7 @@ impl ShellFrontend<'_> {
         self.timeline.resize(self.terminal, width);
         self.cancelled = false;
         if text.lines().any(|line| line.len() > limits::LINE_BYTES) {
-            self.notice_stderr(&format!("swarmlab: the line exceeds the limit of {} bytes\n", limits::LINE_BYTES));
+            self.notify(&t!(prompt_long_line, limit = limits::LINE_BYTES));
             return true;
         }
         let mut continues = self.queue_block(text) || self.run_command(text.trim_matches('\n'));
@@ -89,8 +90,14 @@ impl ShellFrontend<'_> {
             self.discard_queue();
         }
         loop {
-            return match self.next_answer(prompt_kind == Some(PromptKind::Secret), question) {
-                PromptInput::Line(text) if self.queue_block(&text) || self.refuse(&text) => continue,
+            return match self.next_input(prompt_kind == Some(PromptKind::Secret), question) {
+                PromptInput::Line(text) if self.queue_block(&text) => {
+                    if self.timeline.awaits_answer(self.terminal) {
+                        self.tell(t!(prompt_answer_first));
+                    }
+                    continue;
+                }
+                PromptInput::Line(text) if self.refuse(&text) => continue,
                 PromptInput::Line(line) => Some(Ok((line + "\n").into_bytes())),
                 PromptInput::Interrupt { .. } if self.timeline.is_interruptible(self.terminal) => None,
                 PromptInput::Interrupt { .. } => continue,
@@ -100,14 +107,16 @@ impl ShellFrontend<'_> {
         }
     }
 
-    fn next_answer(&mut self, is_secret: bool, question: &str) -> PromptInput {
-        if let Some(line) = self.queue.pop_front() {
-            self.notice_stdout(&if is_secret { question.to_owned() } else { format!("{question}{line}\n") });
+    fn next_input(&mut self, is_secret: bool, prompt: &str) -> PromptInput {
+        let is_question = self.timeline.awaits_answer(self.terminal);
+        if !is_question && let Some(line) = self.queue.pop_front() {
+            self.notice_stdout(&format!("{prompt}{line}\n"));
             return PromptInput::Line(line);
         }
         match &mut self.tty {
-            Some(tty) if is_secret => tty.read_secret(question),
-            Some(tty) => tty.read_answer(question),
+            Some(tty) if is_secret => tty.ask_secret(prompt),
+            Some(tty) if is_question => tty.ask(prompt),
+            Some(tty) => tty.read_input(prompt),
             None => PromptInput::End,
         }
     }

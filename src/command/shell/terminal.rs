@@ -173,8 +173,24 @@ impl Terminal {
         input
     }
 
+    /// Reads the answer to a question. What was typed or pasted before it is kept for the next prompt.
+    pub fn ask(&mut self, question: &str) -> PromptInput {
+        let held = self.type_ahead.take_with_unread();
+        let answer = self.read_input(question);
+        self.type_ahead.put_back(&held);
+        answer
+    }
+
+    /// Like [`Self::ask`], without echoing the answer.
+    pub fn ask_secret(&mut self, question: &str) -> PromptInput {
+        let held = self.type_ahead.take_with_unread();
+        let answer = self.read_secret(question);
+        self.type_ahead.put_back(&held);
+        answer
+    }
+
     /// Reads a line for a command that prompts for input.
-    pub fn read_answer(&mut self, prompt: &str) -> PromptInput {
+    pub fn read_input(&mut self, prompt: &str) -> PromptInput {
         let prompt = &crate::command::printable(prompt);
         let editor_prompt = LeftPrompt(if self.colours { format!("\x1b[39m{prompt}") } else { prompt.to_owned() });
         self.editing.store(true, Ordering::SeqCst);
@@ -186,13 +202,9 @@ impl Terminal {
         input
     }
 
-    /// Like [`Self::read_answer`], without echoing the input.
-    pub fn read_secret(&mut self, prompt: &str) -> PromptInput {
+    fn read_secret(&mut self, prompt: &str) -> PromptInput {
         out!("{prompt}");
         let _ = std::io::Write::flush(&mut std::io::stdout());
-        if let Some(line) = self.type_ahead.take_input(|_| true) {
-            return PromptInput::Line(line);
-        }
         if terminal::enable_raw_mode().is_err() {
             return PromptInput::End;
         }
@@ -212,7 +224,7 @@ impl Terminal {
                 Err(_) => return PromptInput::End,
             }
             let key = match event::read() {
-                Ok(Event::Key(key)) if !key.is_release() => crate::tui::input::without_altgr(&key),
+                Ok(Event::Key(key)) if !key.is_release() => crate::tui::input::without_layout(&key),
                 Ok(Event::Paste(text)) => {
                     line.push_str(text.trim_end());
                     continue;

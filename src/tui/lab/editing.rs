@@ -3,7 +3,7 @@
 use super::{Focus, Lab};
 use crate::i18n::t;
 use crate::session::HostFiles;
-use crate::tui::input::{KeyCode, KeyEvent, without_altgr};
+use crate::tui::input::{KeyCode, KeyEvent, without_layout};
 use crate::tui::pane::editor::{Editor, Request};
 use crate::tui::pane::popup::{Popup, TextDialog};
 
@@ -57,7 +57,7 @@ impl Lab {
 
     /// Whether the editor would take a key as text, which is all that a paste without a paste event consists of.
     pub(in crate::tui) fn is_editor_text(&self, key: &KeyEvent) -> bool {
-        self.popup.is_none() && self.editor.as_ref().is_some_and(|editor| editor.is_text(&without_altgr(key)))
+        self.popup.is_none() && self.editor.as_ref().is_some_and(|editor| editor.is_text(&without_layout(key)))
     }
 
     /// Gives keys to the editor, and checks the file once. All but the last must [be text](Self::is_editor_text).
@@ -70,7 +70,7 @@ impl Lab {
                 editor.insert("\n");
                 continue;
             }
-            request = editor.key(&without_altgr(key), self.size.height);
+            request = editor.key(&without_layout(key), self.size.height);
         }
         editor.update(self.timeline.present());
         self.changed = true;

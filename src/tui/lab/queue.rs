@@ -8,7 +8,7 @@ use crate::lesson::Phase;
 use crate::session::is_known_line;
 use crate::session::keyboard::{END_OF_INPUT, EndOfInput, is_fault_line, is_switch_line};
 use crate::session::mistakes::not_run;
-use crate::session::shell::{check_syntax, steps};
+use crate::session::shell::{parse_script, steps};
 use crate::shell::line_and_column;
 use crate::tui::keymap::Action;
 use crate::tui::pane::popup::Popup;
@@ -51,6 +51,11 @@ impl Lab {
             _ if self.is_offered(text) => vec![text.trim_end()],
             commands => commands,
         };
+        if let [line] = commands[..]
+            && self.is_answer(line, origin)
+        {
+            return self.answer(Ok(format!("{line}\n")));
+        }
         let is_confirmed = !self.timeline.is_past() && self.queue.unconfirmed.take_if(|line| line == text).is_some();
         if let [command] = commands[..]
             && !is_confirmed
@@ -72,15 +77,42 @@ impl Lab {
             } else {
                 self.off_script(|lab| lab.console.type_ahead.extend(commands));
             }
-            self.say(self.labels.waits_for_command.to_owned());
+            self.say(self.why_queued());
         }
+        self.resume_queue()
+    }
+
+    fn resume_queue(&mut self) -> TerminalAction {
         self.run_queue();
         if self.has_quit { TerminalAction::Quit } else { TerminalAction::Nothing }
     }
 
+    fn awaits_answer(&self) -> bool {
+        self.timeline.awaits_answer(self.terminal)
+    }
+
+    /// Whether a lone line answers a command's question, ahead of the queue.
+    fn is_answer(&self, line: &str, origin: Origin) -> bool {
+        self.awaits_answer() && (origin == Origin::Typed || self.is_offered(line))
+    }
+
+    fn answer(&mut self, input: Result<String, String>) -> TerminalAction {
+        self.keep_effects_of_word();
+        self.answer_command(input);
+        self.resume_queue()
+    }
+
+    fn why_queued(&self) -> String {
+        if self.awaits_answer() {
+            self.labels.render(&t!(prompt_answer_first))
+        } else {
+            self.labels.waits_for_command.to_owned()
+        }
+    }
+
     /// Says what a block of several commands is waiting for. A stray apostrophe would otherwise hold up all of them.
     pub(super) fn explain_unfinished(&mut self, text: &str) {
-        if let Err(error) = check_syntax(text)
+        if let Err(error) = parse_script(text)
             && steps(text).len() > 1
         {
             let (line, _) = line_and_column(text, error.span.start);
@@ -142,9 +174,9 @@ impl Lab {
         matches!(self.popup, Some(Popup::Fork(_)))
     }
 
-    /// Whether the shell, or a command that reads the terminal, would take a line now.
+    /// Whether the shell of the host or of a container would take a command now.
     fn accepts_line(&self) -> bool {
-        !self.asks_to_fork() && (!self.is_command_running() || self.wants_line())
+        !self.asks_to_fork() && !self.awaits_answer() && (!self.is_command_running() || self.wants_line())
     }
 
     fn is_prompt_free(&self) -> bool {
@@ -249,9 +281,8 @@ impl Lab {
     /// Handles Ctrl-D on an empty line.
     pub(super) fn end_input(&mut self) -> TerminalAction {
         match self.timeline.end_of_input(self.terminal) {
-            EndOfInput::Command if !self.has_next() => {
-                self.answer_command(Err(END_OF_INPUT.to_owned()));
-                TerminalAction::Nothing
+            EndOfInput::Command if self.awaits_answer() || !self.has_next() => {
+                self.answer(Err(END_OF_INPUT.to_owned()))
             }
             EndOfInput::Lab if !self.has_next() => self.act(Action::Quit),
             // After queued commands, it ends whichever shell they leave open.

@@ -5,7 +5,7 @@ use super::{Focus, Lab, TerminalAction};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::tui::canvas::{Direction, DrawResult};
-use crate::tui::input::{KeyCode, KeyEvent, MouseButton, MouseEvent, MouseEventKind, without_altgr};
+use crate::tui::input::{KeyCode, KeyEvent, MouseButton, MouseEvent, MouseEventKind, without_layout};
 use crate::tui::keymap::{self, Action};
 use crate::tui::pane::lesson::{Keyboard, LessonPane};
 use crate::tui::pane::popup::{ActionMenu, Help, Popup};
@@ -28,7 +28,7 @@ impl Lab {
 
     /// Handles a key press.
     pub fn key(&mut self, key: &KeyEvent) -> TerminalAction {
-        let key = &without_altgr(key);
+        let key = &without_layout(key);
         self.catch_up();
         self.changed = true;
         let previous_message = self.footer.message.take();

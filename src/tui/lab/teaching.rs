@@ -99,7 +99,7 @@ impl Lab {
         }
         if self.wants_line() {
             let line = lesson.presenter.offer(&self.timeline);
-            self.enter(line.as_deref().unwrap_or("exit"));
+            self.submit(line.as_deref().unwrap_or("exit"), super::queue::Origin::Typed);
         } else if self.is_command_running() {
             if self.timeline.present().terminal(self.terminal).follows() && !self.ends_by_itself() {
                 self.interrupt();

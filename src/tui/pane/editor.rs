@@ -209,7 +209,7 @@ impl Editor {
         let collecting = std::mem::take(&mut self.collecting);
         let (control, alt) = (key.modifiers.contains(KeyModifiers::CONTROL), key.modifiers.contains(KeyModifiers::ALT));
         let code = match key.code {
-            KeyCode::Char(letter) if control || alt => KeyCode::Char(latin(letter).to_ascii_lowercase()),
+            KeyCode::Char(letter) if control || alt => KeyCode::Char(letter.to_ascii_lowercase()),
             code => code,
         };
         if let Some(question) = self.question.take() {

@@ -30,6 +30,15 @@ fn typed(recording: &Recording) -> Vec<&str> {
     lines.collect()
 }
 
+/// What commands have read from the terminal.
+fn answers(recording: &Recording) -> Vec<&[u8]> {
+    let lines = recording.inputs.iter().filter_map(|entry| match &entry.input {
+        Input::HandIn { content, .. } => content.as_deref().ok(),
+        _ => None,
+    });
+    lines.collect()
+}
+
 /// The commands of each `lab` block.
 fn blocks(page: &str) -> Vec<Vec<&str>> {
     let blocks = page.split("```").filter(|block| block.starts_with("lab"));
@@ -93,6 +102,69 @@ fn a_block_that_arrives_as_keys_keeps_its_order() {
     let lines = ["docker service create -q nginx", "kill w1", "exit"];
     assert_eq!(start(&home, UI).exit_with(&(lines.join("\r") + "\r")), 0);
     assert_eq!(typed(&recording(&home.join("lab.rec"))), lines);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_question_waits_for_the_keyboard_and_the_block_goes_on() {
+    let case = |name: &str| std::fs::read_to_string(root().join("tests/cases/terminal").join(name)).unwrap();
+    let blocks = [
+        (case("prune.txt"), "[y/N]", "y"),
+        (case("unlock.txt"), "unlock key:", "wrong"),
+        ("docker network rm ingress\ntouch f\n".to_owned(), "[y/N]", "y"),
+    ];
+    for (number, (block, question, answer)) in blocks.iter().enumerate() {
+        for (args, is_bracketed) in [(UI, true), (UI, false), (SHELL, true), (SHELL, false)] {
+            let home = scratch_folder(&format!("pasted-question-{number}-{}-{is_bracketed}", args.len()));
+            let terminal = start(&home, args);
+            let block = format!("{block}echo 'en'ded");
+            if is_bracketed {
+                terminal.paste(&block);
+            } else {
+                terminal.send(&(block.replace('\n', "\r") + "\r"));
+            }
+            terminal.wait_for_text(question);
+            if args == UI {
+                // An answer that came before the last key of the block was read would count as a part of it.
+                terminal.wait_for_text("; echo 'en'ded");
+            }
+            terminal.send(&format!("{answer}\r"));
+            terminal.wait_for_text("ended");
+            assert_eq!(terminal.exit_with("exit\r"), 0);
+            let expected = Vec::from_iter(block.lines().chain(["exit"]));
+            let saved = recording(&home.join("lab.rec"));
+            assert_eq!(typed(&saved), expected, "{args:?}, {is_bracketed}");
+            assert_eq!(answers(&saved), [format!("{answer}\n").as_bytes()], "{args:?}, {is_bracketed}");
+        }
+    }
+}
+
+/// Windows reports a control key with the letter of the layout, as this sequence does.
+fn control(letter: char) -> String {
+    format!("\x1b[{};5u", u32::from(letter))
+}
+
+#[test]
+#[ignore = "slow"]
+fn control_keys_work_in_the_russian_layout() {
+    for (name, args) in [("ui", UI), ("shell", SHELL)] {
+        let home = scratch_folder(&format!("russian-keys-{name}"));
+        let terminal = start(&home, args);
+        // Ctrl-U, Ctrl-W and Ctrl-C.
+        terminal.send(&format!("wrong{}echo wrong{}'fir'st\r", control('г'), control('ц')));
+        terminal.wait_for_text("first");
+        terminal.send(&format!("wrong{}", control('с')));
+        if args == SHELL {
+            terminal.wait_for_prompt("s$");
+        }
+        terminal.send("echo 'sec'ond\r");
+        terminal.wait_for_text("second");
+        if args == SHELL {
+            terminal.wait_for_prompt("s$");
+        }
+        assert_eq!(terminal.exit_with(&control('в')), 0);
+        assert_eq!(typed(&recording(&home.join("lab.rec"))), ["echo 'fir'st", "echo 'sec'ond"], "{name}");
+    }
 }
 
 #[test]

@@ -93,3 +93,21 @@ fn the_previous_key_event_is_found_at_any_time_after_a_fault() {
         assert!(lab.timeline().now() < killed, "{millis} ms");
     }
 }
+
+#[test]
+fn modified_keys_do_the_same_in_the_russian_layout() {
+    let start = lab();
+    for (latin, russian) in "abcdefhknpuwy".chars().zip("фисвуарлтзгцн".chars()) {
+        for modifiers in [KeyModifiers::CONTROL, KeyModifiers::ALT] {
+            let [expected, actual] = [latin, russian].map(|letter| {
+                let mut lab = Lab::new(start.timeline().clone(), Config::default(), vec!["echo old".to_owned()]);
+                lab.resize(80, 24);
+                lab.paste("echo one two three");
+                press(&mut lab, "ctrl-w left left");
+                lab.key(&KeyEvent::new(KeyCode::Char(letter), modifiers));
+                line(&mut lab)
+            });
+            assert_eq!(actual, expected, "{modifiers:?} {latin}");
+        }
+    }
+}

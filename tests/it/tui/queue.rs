@@ -5,7 +5,7 @@ use crate::support::random_input::RandomInput;
 use crate::support::sandbox::Sandbox;
 use crate::support::{cases, full_run, root};
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use swarmlab::engine::Duration;
 use swarmlab::net::HostId;
 use swarmlab::session::shell::steps;
@@ -15,8 +15,11 @@ use swarmlab::session::{Input, Recording, Session};
 const SURVEY: &str = "wait 30s
     docker service ls -q | xargs -r docker service inspect -f '{{.Spec.Name}} {{.Spec.Mode.Replicated.Replicas}}' | sort
     docker network ls -f driver=overlay --format '{{.Name}}' | sort
-    docker node ls --format '{{.Hostname}} {{.Status}}'
+    docker node ls --format '{{.Hostname}} {{.Status}}'; docker volume ls -q
     grep . f* data p/*; ssh m2 'grep . f*'; docker exec cc ls /tmp";
+
+/// Marks a line of a block that answers a question. A script has it in its place, and a user types it when asked.
+const ANSWER: &str = "answer: ";
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Way {
@@ -30,6 +33,8 @@ struct User {
     ui: Ui,
     saved: BTreeMap<String, String>,
     has_quit: bool,
+    /// What to type at the next questions.
+    answers: VecDeque<String>,
 }
 
 impl User {
@@ -38,7 +43,12 @@ impl User {
     }
 
     fn of(source: Value) -> Self {
-        Self { ui: Ui::open(source, "en", (100, 50)), saved: BTreeMap::new(), has_quit: false }
+        Self {
+            ui: Ui::open(source, "en", (100, 50)),
+            saved: BTreeMap::new(),
+            has_quit: false,
+            answers: VecDeque::new(),
+        }
     }
 
     fn send(&mut self, input: Value) -> Value {
@@ -69,7 +79,15 @@ impl User {
         for _ in 0..200 {
             let update = self.send(json!({ "graphical": true }));
             let panes = &update["panes"];
-            let is_in_container = panes["output"].as_array().unwrap().last().is_some_and(|line| line[0] == "/ #");
+            let is_in_container = last_row(panes) == "/ #";
+            if is_asking(panes) {
+                let answer = self.answers.pop_front().expect("an answer for each question");
+                self.send(json!({ "text": answer }));
+                self.press("enter");
+                // A key is not echoed, so its question is the last row until the command ends.
+                self.send(json!({ "tick": 500 }));
+                continue;
+            }
             if panes["prompt"]["queued"] == json!([]) && (panes["prompt"]["busy"] == false || is_in_container) {
                 self.send(json!({ "graphical": false }));
                 return;
@@ -80,7 +98,20 @@ impl User {
         panic!("the commands do not end\n{}", self.ui.screen());
     }
 
+    fn wait_for_question(&mut self) {
+        for _ in 0..200 {
+            if is_asking(&self.send(json!({ "graphical": true }))["panes"]) {
+                return;
+            }
+            self.send(json!({ "tick": 500 }));
+        }
+        panic!("nothing is asked\n{}", self.ui.screen());
+    }
+
     fn run(&mut self, block: &str, way: Way) {
+        let (answers, commands): (Vec<&str>, Vec<&str>) = block.split('\n').partition(|line| line.starts_with(ANSWER));
+        self.answers.extend(answers.iter().map(|line| line[ANSWER.len()..].to_owned()));
+        let block = &commands.join("\n");
         match way {
             Way::Pasted => self.paste(block),
             Way::TypedAhead => self.type_lines(block),
@@ -92,6 +123,7 @@ impl User {
             }
         }
         self.finish();
+        assert!(self.answers.is_empty(), "a question did not wait\n{}", self.ui.screen());
     }
 
     fn has_started(&mut self, line: &str) -> bool {
@@ -103,6 +135,15 @@ impl User {
         let screen = self.ui.screen();
         assert!(screen.contains(text), "{text}\n{screen}");
     }
+}
+
+fn last_row(panes: &Value) -> &str {
+    panes["output"].as_array().unwrap().last().map_or("", |line| line[0].as_str().unwrap())
+}
+
+fn is_asking(panes: &Value) -> bool {
+    let row = last_row(panes).trim_end();
+    panes["prompt"]["busy"] == true && (row.ends_with("[y/N]") || row.ends_with("unlock key:"))
 }
 
 /// The lines that a host's shell has run.
@@ -135,8 +176,8 @@ fn assert_acts_as_script(name: &str, block: &str) {
     let block = format!("{}\nsave end.rec\n", block.trim_end());
     let sandbox = Sandbox::empty(&format!("queue-{name}"));
     sandbox.write("local.txt", "hello\n");
-    // In a pipe, a container's shell reads the following lines too.
-    sandbox.ok("shell", &block);
+    // In a pipe, a container's shell reads the following lines too, and so does a question.
+    sandbox.ok("shell", &block.replace(ANSWER, ""));
     let files = block.lines().filter_map(|line| line.strip_prefix("save ")?.split(' ').next_back());
     let expected: BTreeMap<&str, String> = files.map(|file| (file, content(&sandbox.read(file)))).collect();
     for way in [Way::OneAtATime, Way::Pasted, Way::TypedAhead] {
@@ -164,14 +205,17 @@ fn random_change(random: &mut RandomInput, n: usize) -> String {
     }
 }
 
+const LOCK_M3: &str = "docker swarm update --autolock=true > /dev/null; wait 5s; kill m3 daemon; boot m3; wait 30s";
+
 /// Every kind of passage once, in a random order and around random changes.
 fn random_block(seed: u64) -> String {
     let mut random = RandomInput::new(seed);
     let mut block =
         "docker run -d --name cc nginx\ndocker service create -d --name web nginx\nN=w2; mkdir p\n".to_owned();
-    let mut kinds = Vec::from_iter(0..11);
+    let mut kinds = Vec::from_iter(0..14);
     for n in 0..kinds.len() {
         let change = random_change(&mut random, n);
+        let reply = ["y", "n", ""][random.below(3)];
         block += &match kinds.swap_remove(random.below(kinds.len())) {
             0 => format!("{change}\nundo"),
             1 => format!("{change}\nsave a{n}.rec\nundo\nsave b{n}.rec"),
@@ -183,6 +227,9 @@ fn random_block(seed: u64) -> String {
             7 => format!("echo {n} > f{n}\nsave f{n} as out{n}.txt\nrm f{n}"),
             8 => "kill w1\nwait 3s\nboot w1".to_owned(),
             9 => format!("save a{n}.rec\nkill $N"),
+            10 => format!("docker volume create v{n}\ndocker volume prune -a\n{ANSWER}{reply}\n{change}"),
+            11 => format!("docker network rm ingress\n{ANSWER}{reply}\nsave a{n}.rec"),
+            12 => format!("{LOCK_M3}\non m3\ndocker swarm unlock\n{ANSWER}SWMKEY-1-x\non m1\n{change}"),
             _ => change,
         };
         block.push('\n');
@@ -208,6 +255,47 @@ fn queued_saves_and_undo_keep_their_places() {
 #[test]
 fn a_queued_line_goes_to_the_shell_that_is_open_by_then() {
     assert_acts_as_script("wrong-shell", &(case("wrong-shell.txt") + "exit"));
+}
+
+#[test]
+fn a_question_takes_no_line_of_a_block() {
+    for (name, answer) in [("prune.txt", "y"), ("unlock.txt", "SWMKEY-1-x")] {
+        for way in [Way::Pasted, Way::TypedAhead] {
+            let mut user = User::new();
+            user.answers.push_back(answer.to_owned());
+            user.run(&case(name), way);
+            assert_eq!(typed(&user.ui.recording()), steps(&case(name)), "{way:?}");
+            assert_eq!(user.saved.contains_key("work.rec"), name == "unlock.txt");
+        }
+    }
+}
+
+#[test]
+fn a_block_or_a_button_does_not_answer_an_open_question() {
+    let mut user = User::new();
+    user.paste("docker network rm ingress");
+    user.wait_for_question();
+    user.paste("touch f\ntouch g");
+    user.send(json!({ "run": "touch h" }));
+    assert!(!user.has_started("touch f"));
+    user.answers.push_back("y".to_owned());
+    user.finish();
+    assert_eq!(ask(&user.ui.recording(), "ls f g h; docker network ls -qf name=ingress"), "f\ng\nh\n");
+}
+
+#[test]
+fn ctrl_d_declines_a_question_and_ctrl_c_names_the_rest() {
+    for (key, goes_on) in [("ctrl-d", true), ("ctrl-c", false)] {
+        let mut user = User::new();
+        user.paste("docker network rm ingress\ntouch f");
+        user.wait_for_question();
+        user.press(key);
+        user.finish();
+        assert_eq!(user.has_started("touch f"), goes_on, "{key}");
+        assert_eq!(user.ui.screen().contains("not run: touch f"), !goes_on, "{key}");
+        assert_eq!(ask(&user.ui.recording(), "docker network ls -qf name=ingress | wc -l"), "1\n");
+        assert!(!user.has_quit);
+    }
 }
 
 #[test]

@@ -4,6 +4,7 @@
 //! detaches. As in `docker attach`, a single Ctrl-P is held until the next key.
 
 use super::type_ahead::TypeAhead;
+use crate::tui::input::without_layout;
 use crossterm::event::{Event, KeyCode, KeyEvent, KeyModifiers};
 use crossterm::execute;
 use crossterm::terminal::{Clear, ClearType};
@@ -40,7 +41,10 @@ impl KeyHandler {
 
 impl EditMode for KeyHandler {
     fn parse_event(&mut self, event: ReedlineRawEvent) -> ReedlineEvent {
-        let event = Event::from(event);
+        let event = match Event::from(event) {
+            Event::Key(key) => Event::Key(without_layout(&key)),
+            other => other,
+        };
         self.type_ahead.record(&event);
         let ctrl_p_pending = std::mem::take(&mut self.ctrl_p_pending);
         if event == control('c') && self.hint_visible.swap(false, Ordering::Relaxed) {

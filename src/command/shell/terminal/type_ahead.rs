@@ -3,8 +3,13 @@
 //! The terminal stores their line ends as newlines, which arrive as Ctrl-J once it is in raw mode. The line editor
 //! stops reading only at Enter, so it takes all of them at once and discards what follows the first line.
 
-use crossterm::event::{Event, KeyCode, KeyModifiers};
+use crate::tui::input::without_layout;
+use crossterm::event::{self, Event, KeyCode, KeyModifiers};
+use crossterm::terminal;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// With a zero timeout, crossterm would not read at all.
+const SHORTEST_POLL: std::time::Duration = std::time::Duration::from_millis(1);
 
 /// The text that the line editor has read and not yet returned. Clones share it.
 #[derive(Clone, Default)]
@@ -21,10 +26,20 @@ impl TypeAhead {
             self.text().push_str(&text.replace("\r\n", "\n").replace('\r', "\n"));
         }
         let Event::Key(key) = event else { return };
-        let key = crate::tui::input::without_altgr(key);
+        if key.is_release() {
+            return;
+        }
+        let key = without_layout(key);
         match (key.code, key.modifiers.contains(KeyModifiers::CONTROL)) {
             (KeyCode::Char('j'), true) | (KeyCode::Enter, _) => self.text().push('\n'),
             (KeyCode::Char(letter), false) => self.text().push(letter),
+            (KeyCode::Tab, false) => self.text().push('\t'),
+            (KeyCode::Backspace, false) => {
+                let mut text = self.text();
+                if !text.ends_with('\n') {
+                    text.pop();
+                }
+            }
             _ => {}
         }
     }
@@ -47,5 +62,24 @@ impl TypeAhead {
     /// Takes all of the text.
     pub fn take(&self) -> String {
         std::mem::take(&mut self.text())
+    }
+
+    /// Takes all of the text, and all that is waiting in the terminal.
+    pub fn take_with_unread(&self) -> String {
+        // Only in raw mode does the terminal hand over a line that has no end yet.
+        if terminal::enable_raw_mode().is_ok() {
+            while event::poll(SHORTEST_POLL).unwrap_or(false)
+                && let Ok(event) = event::read()
+            {
+                self.record(&event);
+            }
+            let _ = terminal::disable_raw_mode();
+        }
+        self.take()
+    }
+
+    /// Restores text that was taken, ahead of any that has been read since.
+    pub fn put_back(&self, text: &str) {
+        self.text().insert_str(0, text);
     }
 }
