@@ -8,25 +8,44 @@ use crate::i18n::{Text, t};
 use crate::lesson::progress::{Progress, State};
 use crate::store::{Entry, Group, Listing, Store};
 use crate::tui::config::Config;
+use crate::tui::terminal::Screen;
 use crate::tui::{Choice, Lab, MenuEntries, MenuItem, Sandbox, SavedItem, Welcome};
+use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 /// The folder of local scenarios.
 const SCENARIOS: &str = "scenarios";
 
-/// Shows the start menu and runs the chosen lab.
+/// Shows the start menu and runs the chosen lab. After a scenario, the menu opens again.
 pub fn welcome() -> u8 {
     let Some(config) = screen::config(locale(None)) else { return 2 };
-    let store = saving::store(None);
-    let saved = store.list(None);
-    let progress = saved.progress(saving::recorded_progress().unwrap_or_default());
-    let menu = menu(&config, &progress, Some((&store, &saved)));
-    let Some(mut screen) = screen::open() else { return 2 };
-    let item = match screen.menu(&menu) {
-        Ok(Some(item)) => item,
-        Ok(None) => return 0,
-        Err(error) => return screen::terminal_error(&error),
-    };
+    let mut last: Option<PathBuf> = None;
+    loop {
+        // What the user has done in a scenario is saved as a lab, so the list is read anew.
+        let store = saving::store(None);
+        let saved = store.list(None);
+        let progress = saved.progress(saving::recorded_progress().unwrap_or_default());
+        let mut menu = menu(&config, &progress, Some((&store, &saved)));
+        if let Some(path) = &last {
+            menu.select_file(path);
+        }
+        let Some(mut screen) = screen::open() else { return 2 };
+        let path = match screen.menu(&menu) {
+            Ok(Some(MenuItem::Open(Choice::File(path)))) if scenarios::is_scenario(&path) => path,
+            Ok(Some(item)) => return open(item, screen, config, &store, &saved),
+            Ok(None) => return 0,
+            Err(error) => return screen::terminal_error(&error),
+        };
+        drop(screen);
+        if let ControlFlow::Break(status) = play::play_from_menu(&path) {
+            return status;
+        }
+        last = Some(path);
+    }
+}
+
+/// Runs an item of the start menu, and returns the exit status.
+fn open(item: MenuItem, screen: Screen, config: Config, store: &Store, saved: &Listing) -> u8 {
     let (sandbox, prepare): (_, fn(&mut Lab)) = match item {
         MenuItem::Open(Choice::Sandbox) => (Sandbox::Swarm, |_| {}),
         MenuItem::Open(Choice::Machines) => (Sandbox::Machines, |_| {}),
@@ -61,18 +80,16 @@ fn policy_lab(config: &Config) -> u8 {
         let Some(mut screen) = screen::open() else { return 2 };
         let chosen = screen.menu(&Welcome::questions(config, last.as_deref()));
         drop(screen);
-        let status = match chosen {
-            Ok(Some(MenuItem::Open(Choice::File(name)))) => {
-                last = Some(name.clone());
-                play::play(&PlayArgs { file: Some(name), ..PlayArgs::default() })
-            }
+        let path = match chosen {
+            Ok(Some(MenuItem::Open(Choice::File(path)))) => path,
             Ok(Some(_)) => return welcome(),
             Ok(None) => return 0,
-            Err(error) => screen::terminal_error(&error),
+            Err(error) => return screen::terminal_error(&error),
         };
-        if status != 0 {
+        if let ControlFlow::Break(status) = play::play_from_menu(&path) {
             return status;
         }
+        last = Some(path);
     }
 }
 

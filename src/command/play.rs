@@ -12,6 +12,7 @@ use crate::scenario::{Override, Plan};
 use crate::session::{LabRecording, Timeline};
 use crate::store::{Entry, Group};
 use crate::tui::{Lab, questions};
+use std::ops::ControlFlow;
 use std::path::Path;
 
 /// Runs a new lab, in line mode if `plain` is set or the terminal cannot show the UI.
@@ -46,13 +47,37 @@ pub fn present(name: &str, args: &PresentArgs) -> Option<u8> {
 /// Like [`play`], in this language.
 fn play_in(args: &PlayArgs, locale: Locale) -> u8 {
     let Some(path) = &args.file else { return list(locale) };
-    let Some(Loaded { mut timeline, mut commentary, recording }) = open(path, args.seed, &args.overrides.set, locale)
-    else {
-        return 2;
-    };
+    run(args, path, locale).map_or(2, |ending| ending.status)
+}
+
+/// Plays a scenario that a menu has offered. Breaks with the exit status if that menu must not open again, because it
+/// would cover an error or the news that work is not saved.
+pub fn play_from_menu(path: &Path) -> ControlFlow<u8> {
+    match run(&PlayArgs::default(), path, locale(None)) {
+        Some(Ending { status: 0, is_unsaved: false }) => ControlFlow::Continue(()),
+        Some(Ending { status, .. }) => ControlFlow::Break(status),
+        None => ControlFlow::Break(2),
+    }
+}
+
+/// How a lab has ended.
+struct Ending {
+    status: u8,
+    is_unsaved: bool,
+}
+
+impl Ending {
+    fn new(status: u8, saver: &Saver) -> Self {
+        Self { status, is_unsaved: saver.autosave.is_unsaved() }
+    }
+}
+
+/// Runs a scenario or recording. If it cannot be opened, prints an error and returns `None`.
+fn run(args: &PlayArgs, path: &Path, locale: Locale) -> Option<Ending> {
+    let Loaded { mut timeline, mut commentary, recording } = open(path, args.seed, &args.overrides.set, locale)?;
     if !args.plain && !screen::is_available() {
         errln!("swarmlab: the terminal UI needs an interactive terminal; use --plain for line mode");
-        return 2;
+        return None;
     }
     if let Some((_, claim)) = Claim::of(&recording)
         && (args.record.is_some() || !args.share.is_empty())
@@ -63,34 +88,30 @@ fn play_in(args: &PlayArgs, locale: Locale) -> u8 {
             format!("learn {}", shell_word(&claim.id))
         };
         errln!("swarmlab: {}", t!(play_is_attempt, file = shell_word(&path.to_string_lossy()), command).render(locale));
-        return 2;
+        return None;
     }
     let opened = timeline.lab_recording();
-    let Ok(notes) =
-        project::resume(&mut timeline, path, &args.share, args.replace_share).map_err(|problem| errln!("{problem}"))
-    else {
-        return 2;
-    };
+    let notes = project::resume(&mut timeline, path, &args.share, args.replace_share);
+    let notes = notes.map_err(|problem| errln!("{problem}")).ok()?;
     // Line mode leaves a lesson out, so what is typed there does not continue the attempt.
     let (mut autosave, presenter) = match &mut commentary {
         Commentary::Lesson(presenter) if !args.plain => (learn::autosave_of(&recording, path), Some(&mut **presenter)),
         _ => (saving::store(None).open_file_as_lab(path), None),
     };
     autosave.reopen(&mut timeline, presenter);
-    let Some(mut saver) = Saver::from(autosave).with_shares(&args.share).recording_to(args.record.as_deref()) else {
-        return 2;
-    };
+    let mut saver = Saver::from(autosave).with_shares(&args.share).recording_to(args.record.as_deref())?;
     saver.set_origin(path, opened);
     if !go_to(&mut timeline, args.at) {
-        return 2;
+        return None;
     }
     if args.plain {
         project::print_notes(&notes);
-        return shell::plain(timeline, &mut saver);
+        let status = shell::plain(timeline, &mut saver);
+        return Some(Ending::new(status, &saver));
     }
-    let Some(mut config) = screen::config(locale) else { return 2 };
+    let mut config = screen::config(locale)?;
     config.theme.palette = args.theme.unwrap_or(config.theme.palette);
-    let Some(screen) = screen::open() else { return 2 };
+    let screen = screen::open()?;
     assert!(!args.panic, "panic requested by --panic");
     let (status, lab) = screen::run(screen, timeline, config, &mut saver, None, |lab| {
         commentary.add_to(lab);
@@ -100,7 +121,7 @@ fn play_in(args: &PlayArgs, locale: Locale) -> u8 {
     if let Some(presenter) = lab.lesson().filter(|_| saver.autosave.is_attempt()) {
         learn::say_farewell(&saver, presenter, &recording, None);
     }
-    status
+    Some(Ending::new(status, &saver))
 }
 
 /// Prints the path of each saved lab, with its last command and its age.

@@ -49,6 +49,14 @@ impl Welcome {
         self
     }
 
+    /// Selects the first entry of a file, on its page.
+    pub(crate) fn select_file(&mut self, path: &Path) {
+        let target = Target::Item(file(path));
+        let Some(entry) = self.entries.iter().find(|entry| entry.target == target) else { return };
+        self.page = entry.section.page();
+        self.selected = self.found().iter().position(|entry| entry.target == target).unwrap_or(0);
+    }
+
     /// Lists a scenario under the heading `topic`.
     pub(crate) fn add_scenario(&mut self, topic: &str, path: &Path, about: String) {
         self.add(Section::Scenarios, file(path), stem(path), about).group = topic.to_owned();

@@ -77,6 +77,31 @@ fn one_key_starts_each_story_also_for_a_returning_student() {
 }
 
 #[test]
+#[ignore = "slow"]
+#[cfg(target_os = "linux")]
+fn quitting_a_story_returns_to_the_menu_which_lists_what_was_done_there() {
+    let sandbox = Sandbox::empty("discovery-return");
+    let terminal = Pty::start_in(&sandbox.0, &sandbox.0, &[]);
+    terminal.wait_for_text("Scenarios (");
+    terminal.send("2");
+    terminal.wait_for_text("Cluster");
+    terminal.send("q");
+    terminal.wait_for_text("Scenarios (");
+    assert!(!terminal.text().contains("Saved work ("));
+    // The selection is kept, so one step down reaches the third story.
+    terminal.send("j\r");
+    let scenario = std::fs::read_to_string(crate::support::root().join("scenarios/demo-rollback.toml")).unwrap();
+    terminal.wait_for_text(&scenario.split_once("about = \"").unwrap().1[..40]);
+    terminal.send("i");
+    terminal.wait_for_text("leave prompt");
+    terminal.send("kill w1\r");
+    terminal.wait_for_text("powered off");
+    terminal.send("\x04");
+    terminal.wait_for_text("Saved work (");
+    assert_eq!(terminal.exit_with("q"), 0);
+}
+
+#[test]
 fn help_wraps_at_the_width_of_the_terminal() {
     for command in ["", "run", "shell", "grade", "why", "drill", "compare", "shot"] {
         let arguments = Vec::from_iter(command.split_whitespace().chain(["--help"]));
