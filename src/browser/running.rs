@@ -90,11 +90,8 @@ impl Running {
         let Self { lab, autosave, .. } = self;
         (autosave.details.at, autosave.details.view) = (viewed_time(lab), Some(lab.view()));
         let is_work = save(autosave, lab.timeline().present(), lab.lesson());
-        let is_over = lab.lesson().is_some_and(|teller| teller.guide.flow.phase() == Phase::Over);
-        let student = lab.lesson().and_then(LessonPresenter::student);
-        lab.set_submission(
-            is_over.then(|| crate::store::with_id_warning(student.as_deref(), t!(store_submit_download))),
-        );
+        let finished = lab.lesson().filter(|presenter| presenter.guide.flow.phase() == Phase::Over);
+        lab.set_submission(finished.map(|presenter| autosave.with_id_reminder(presenter, t!(store_submit_download))));
         let mut is_split = false;
         for notice in autosave.take_notices() {
             match notice {

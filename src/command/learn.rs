@@ -95,15 +95,22 @@ fn serve_saved(mut args: LearnArgs) -> Result<u8, String> {
 /// Runs a lesson, from `entry` if it is given, and those that the student continues with.
 fn run_course(mut args: LearnArgs, mut entry: Option<&Entry>) -> Result<u8, String> {
     let mut status = 0;
+    let mut has_announced_practice = false;
     while let Some(name) = args.lesson.take() {
-        status = run_lesson(&Selected::find(&name, locale(args.lang))?, &mut args, entry.take())?;
+        let selected = Selected::find(&name, locale(args.lang))?;
+        status = run_lesson(&selected, &mut args, entry.take(), &mut has_announced_practice)?;
         args.anew = false;
     }
     Ok(status)
 }
 
 /// Runs one lesson and returns the exit status. Leaves the next lesson in `args`, if the student asked for it.
-fn run_lesson(selected: &Selected, args: &mut LearnArgs, entry: Option<&Entry>) -> Result<u8, String> {
+fn run_lesson(
+    selected: &Selected,
+    args: &mut LearnArgs,
+    entry: Option<&Entry>,
+    has_announced_practice: &mut bool,
+) -> Result<u8, String> {
     let Selected { lesson, sources, number, .. } = selected;
     let (store, locale, record) = (saving::store(None), locale(args.lang), args.record.clone());
     let seed = args.seed.or_else(|| args.student.as_ref().map(|student| personal_seed(student, &lesson.id)));
@@ -120,7 +127,7 @@ fn run_lesson(selected: &Selected, args: &mut LearnArgs, entry: Option<&Entry>) 
     {
         args.student = Some(id);
         args.has_remembered_student = true;
-        return run_lesson(selected, args, entry);
+        return run_lesson(selected, args, entry, has_announced_practice);
     }
     if args.has_remembered_student {
         let notice = t!(lesson_student_is, student = owner.unwrap_or_default());
@@ -136,6 +143,7 @@ fn run_lesson(selected: &Selected, args: &mut LearnArgs, entry: Option<&Entry>) 
     let Attempt { timeline, guide, remarks, .. } =
         resumed.map_or_else(start, Ok).map_err(|problem| format!("cannot start lesson {number}: {problem}"))?;
     opened.autosave.points = selected.points;
+    opened.autosave.has_announced_practice = *has_announced_practice;
     let Some(mut saver) = attempts::saver(opened, file) else { return Ok(2) };
     remarks.iter().for_each(|remark| errln!("swarmlab: {remark}"));
 
@@ -161,6 +169,7 @@ fn run_lesson(selected: &Selected, args: &mut LearnArgs, entry: Option<&Entry>) 
     }
     let recording = timeline.recording();
     let Some((status, presenter)) = attempts::run(timeline, presenter, &mut saver, use_tui) else { return Ok(2) };
+    *has_announced_practice = saver.autosave.has_announced_practice;
     let command = format!("swarmlab learn {}{}", selected.name, resume_options(args, attempts::file(&saver)));
     if saver.autosave.is_empty() {
         outln!("{}", t!(store_attempt_empty, command).render(locale));

@@ -133,6 +133,8 @@ pub(crate) struct Autosave {
     pub(super) file_error: Option<Text>,
     pub(super) progress_error: Option<Text>,
     pub notices: Vec<Notice>,
+    /// The student has been told that attempts without an id are practice.
+    pub has_announced_practice: bool,
 }
 
 impl Autosave {
@@ -188,7 +190,8 @@ impl Autosave {
         }
         if let Some(presenter) = presenter.as_deref_mut() {
             self.inherit_marks(timeline, presenter);
-            if self.is_attempt() && self.is_empty() && presenter.student().is_none() {
+            if self.is_attempt() && self.is_empty() && presenter.student().is_none() && !self.has_announced_practice {
+                self.has_announced_practice = true;
                 self.notices.push(Notice::Message(t!(lesson_practice)));
             }
         }

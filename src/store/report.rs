@@ -117,9 +117,14 @@ impl Autosave {
                 t!(store_submit_failed, file = file.shown())
             }
             _ => self.file_to_submit(presenter).unwrap_or_else(|| {
-                with_id_warning(presenter.student().as_deref(), t!(store_submit_save, file = suggested_name(presenter)))
+                self.with_id_reminder(presenter, t!(store_submit_save, file = suggested_name(presenter)))
             }),
         })
+    }
+
+    /// Like [`with_id_warning`], unless the attempt began with that news. A file that is ready to hand in always has it.
+    pub(crate) fn with_id_reminder(&self, presenter: &LessonPresenter, text: Text) -> Text {
+        if self.has_announced_practice { text } else { with_id_warning(presenter.student().as_deref(), text) }
     }
 
     fn file_to_submit(&self, presenter: &LessonPresenter) -> Option<Text> {
@@ -247,7 +252,8 @@ impl Autosave {
             None if is_complete => {
                 let slot = self.slot.as_ref()?;
                 let text = t!(store_complete_export, file = slot.backend.location(&slot.name), command);
-                with_id_warning(presenter.student().as_deref(), text)
+                // The last screen has had the reminder.
+                if is_over { text } else { self.with_id_reminder(presenter, text) }
             }
             _ => resume,
         })

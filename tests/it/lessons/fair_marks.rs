@@ -75,3 +75,17 @@ fn only_an_attempt_without_an_id_is_announced_as_practice() {
     assert!(screen(&sandbox, "learn 1", "").contains("This attempt is practice"));
     assert!(!screen(&sandbox, "learn 2 --student s7", "").contains("This attempt is practice"));
 }
+
+#[test]
+#[ignore = "slow"]
+fn the_missing_id_is_mentioned_once_in_a_sitting() {
+    let sandbox = Sandbox::empty("marks-id-once");
+    let whole = std::fs::read_to_string(root().join("tests/cases/classroom/copied-9.txt")).unwrap();
+    let (start, rest) = whole.split_at(whole.find("docker").unwrap());
+    for (arguments, input) in [("learn 9", start), ("learn 9", rest), ("learn 9 --anew", &whole)] {
+        let output = sandbox.run(arguments, input);
+        let text = Vec::from_iter((output.stdout + &output.stderr).split_whitespace()).join(" ");
+        assert_eq!(text.contains("Lesson 9 is complete"), input != start, "{text}");
+        assert_eq!(text.matches("student id").count(), 1, "{text}");
+    }
+}
