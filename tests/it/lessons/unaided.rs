@@ -154,7 +154,7 @@ fn course_with_a_telling_hint() -> Sources {
     let mut sources = sources();
     sources.retain(|path, _| path.starts_with("01-") || !path.contains('/'));
     let text = sources.get_mut("01-orchestration/en.toml").unwrap();
-    *text = text.replace("create --help`", "create -d --replicas=2 -p 8020:80 --name shop nginx:1.25`");
+    *text = text.replace("create --help | grep replicas`", "create -d --replicas=2 -p 8020:80 --name shop nginx:1.25`");
     sources
 }
 
