@@ -20,7 +20,11 @@ lesson_miss_lacks = Your command lacks `{ $missing }`.
 lesson_miss_adds = This step does not work with `{ $extra }`.
 lesson_miss_replaces = Your command has `{ $extra }` where this step needs `{ $missing }`.
 lesson_miss_host = You ran this on { $host }, but the step expects it on { $wanted }. Switch with `on { $wanted }`.
-lesson_miss_stuck = The lesson's solution does not work from this state. Continue your own way, or type `again` to restart the step, which also reverts its changes to files.
+lesson_miss_stuck = This step's commands no longer work. `again` restarts it.
+lesson_miss_stuck_after = After { $cause }, this step's commands no longer work. `again` restarts it.
+lesson_challenge_stuck = After { $cause }, the lesson's solution no longer works. Continue your own way, or type `again` to restart the step.
+lesson_cause_earlier = an earlier change
+lesson_cause_this_step = your changes in this step
 
 ## Why the cluster has not converged yet
 
@@ -38,17 +42,20 @@ lesson_todo_detach = `docker run` is attached to its container, so the step cann
 
 lesson_solution_wait = No more commands are needed. Press Enter to advance time.
 lesson_solution_again = The solution does not work from this state. Type `again` first, then run these commands:
-lesson_way_back = The lesson's solution does not work here, even after `again`, because of an earlier change. Continue your own way, or type `back` { $times ->
+lesson_way_back = The lesson's solution does not work here, even after `again`, because of { $cause }. Continue your own way, or type `back` { $times ->
         [1] once
        *[other] { $times } times
     } to return to step { $number }, at no cost.
 lesson_way_unknown = The lesson's solution does not work from this state, even after `again` or `back`. Continue your own way, or start the lesson anew.
-lesson_way_spoiled = After your changes in this step, the lesson's solution for step { $number } no longer works. Type `again` to repeat this step without them, or press Enter to continue your own way.
-lesson_failed_go_back = This attempt failed, and `again` does not help, because of an earlier change. Type `back` { $times ->
+lesson_way_spoiled = After { $cause }, the lesson's solution for step { $number } no longer works. Type `again` to repeat this step, or press Enter to continue your own way.
+lesson_failed_go_back = This attempt failed, and `again` does not help, because of { $cause }. Type `back` { $times ->
         [1] once
        *[other] { $times } times
     } to return to step { $number }, at no cost.
-lesson_todo_act = Waiting does not help here. Type `task` for the instructions, or `again` to restart the step.
+lesson_todo_no_waiting = Waiting does not help here.
+lesson_todo_commands = Type `task` for the instructions, or `again` to restart the step.
+lesson_todo_own_way = Continue from here, or type `again` to restart the step.
+lesson_solution_from_start = The lesson's solution is for the start of this step. Continue your own way, or type `again` and then `solution`.
 lesson_went_back = Returned to the start of step { $number }.
 lesson_no_way_back = The lesson is finished, so `back` no longer applies.
 lesson_alias_back = back

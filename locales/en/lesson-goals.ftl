@@ -48,13 +48,15 @@ lesson_confidence_first = Give your confidence level before you run a command.
 
 ## What a step must preserve
 
-lesson_rules = You must not: { $rules }.
-lesson_rule_stop = stop { $names }
-lesson_rule_remove = remove { $names }
-lesson_rule_change = change the { $setting } of { $names }
+lesson_rule_stop = Do not stop { $names }.
+lesson_rule_stop_or_remove = Do not stop or remove { $names }.
+lesson_rule_remove = Do not remove { $names }.
+lesson_rule_change = Do not change the { $setting } of { $names }.
 lesson_rule_either = { $first } or { $second }
 lesson_rule_nodes = nodes
 lesson_rule_services = existing services
+lesson_rule_of_nodes = nodes
+lesson_rule_of_services = existing services
 lesson_rule_role = role
 lesson_rule_availability = availability
 lesson_rule_replicas = replica count

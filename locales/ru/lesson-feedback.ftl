@@ -20,7 +20,11 @@ lesson_miss_lacks = В вашей команде не хватает `{ $missing
 lesson_miss_adds = С `{ $extra }` этот шаг не выполняется.
 lesson_miss_replaces = В вашей команде указано `{ $extra }`, а в этом шаге нужно `{ $missing }`.
 lesson_miss_host = Команда выполнена на { $host }, а в этом шаге нужен { $wanted }. Переключитесь: `on { $wanted }`.
-lesson_miss_stuck = В этом состоянии решение из урока не сработает. Продолжайте своим способом или введите `again`, чтобы начать шаг заново. Изменения файлов на этом шаге тоже отменятся.
+lesson_miss_stuck = Теперь команды этого шага не помогут. Чтобы начать его заново, введите `again`.
+lesson_miss_stuck_after = После { $cause } команды этого шага не помогут. Чтобы начать его заново, введите `again`.
+lesson_challenge_stuck = После { $cause } решение из урока не сработает. Продолжайте своим способом или введите `again`, чтобы начать шаг заново.
+lesson_cause_earlier = более раннего изменения
+lesson_cause_this_step = ваших изменений на этом шаге
 
 ## Why the cluster has not converged yet
 
@@ -36,19 +40,22 @@ lesson_todo_detach = Команда `docker run` подключена к кон�
 
 ## The solution, going back, and unexpected results
 
-lesson_solution_wait = Команды больше не нужны. Нажмите Enter, чтобы продвинуть время.
+lesson_solution_wait = Команды больше не нужны. Нажмите Enter, чтобы подождать.
 lesson_solution_again = Из этого состояния решение не сработает. Сначала введите `again`, затем выполните команды:
-lesson_way_back = Из-за более раннего изменения решение из урока не сработает даже после `again`. Продолжайте своим способом или введите `back` { $times ->
+lesson_way_back = Из-за { $cause } решение из урока не сработает даже после `again`. Продолжайте своим способом или введите `back` { $times ->
         [few] { $times } раза
        *[other] { $times } раз
     }, чтобы без штрафа вернуться к шагу { $number }.
 lesson_way_unknown = В этом состоянии решение из урока не сработает даже после `again` или `back`. Продолжайте своим способом или начните урок заново.
-lesson_way_spoiled = После ваших изменений на этом шаге решение шага { $number } из урока не сработает. Введите `again`, чтобы повторить этот шаг без них, или нажмите Enter, чтобы продолжить своим способом.
-lesson_failed_go_back = Попытка не удалась, и из-за более раннего изменения `again` не поможет. Введите `back` { $times ->
+lesson_way_spoiled = После { $cause } решение шага { $number } из урока не сработает. Введите `again`, чтобы повторить этот шаг, или нажмите Enter, чтобы продолжить своим способом.
+lesson_failed_go_back = Попытка не удалась, и из-за { $cause } `again` не поможет. Введите `back` { $times ->
         [few] { $times } раза
        *[other] { $times } раз
     }, чтобы без штрафа вернуться к шагу { $number }.
-lesson_todo_act = Ожидание здесь не поможет. `task` — показать задание, `again` — начать шаг заново.
+lesson_todo_no_waiting = Ожидание здесь не поможет.
+lesson_todo_commands = `task` — показать условие, `again` — начать шаг заново.
+lesson_todo_own_way = Продолжайте или введите `again`, чтобы начать шаг заново.
+lesson_solution_from_start = Решение из урока рассчитано на начало шага. Продолжайте своим способом или введите `again`, а затем `solution`.
 lesson_went_back = Вы вернулись к началу шага { $number }.
 lesson_no_way_back = Урок окончен, поэтому `back` больше не действует.
 lesson_alias_back = назад

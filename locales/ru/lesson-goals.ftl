@@ -39,13 +39,15 @@ lesson_confidence_first = Чтобы продолжить, укажите, на�
 
 ## What a step must preserve
 
-lesson_rules = Нельзя: { $rules }.
-lesson_rule_stop = выключать { $names }
-lesson_rule_remove = удалять { $names }
-lesson_rule_change = менять { $setting } ({ $names })
-lesson_rule_either = { $first } или { $second }
+lesson_rule_stop = Не выключайте { $names }.
+lesson_rule_stop_or_remove = Не выключайте и не удаляйте { $names }.
+lesson_rule_remove = Не удаляйте { $names }.
+lesson_rule_change = Не меняйте { $setting } { $names }.
+lesson_rule_either = { $first } и { $second }
 lesson_rule_nodes = узлы
 lesson_rule_services = имеющиеся сервисы
+lesson_rule_of_nodes = узлов
+lesson_rule_of_services = имеющихся сервисов
 lesson_rule_role = роль
 lesson_rule_availability = доступность
 lesson_rule_replicas = число реплик
@@ -53,7 +55,7 @@ lesson_rule_image = образ
 
 ## Trials on copies of the cluster
 
-lesson_todo_trials = Через несколько секунд ваша работа будет проверена на копиях кластера. Enter продвигает время.
+lesson_todo_trials = Через несколько секунд ваша работа будет проверена на копиях кластера. Enter — подождать.
 lesson_trials_failed = Проверка на копиях кластера. Не пройдено испытаний: { $count } из { $total }.
 lesson_trial_invitation = Чтобы посмотреть, введите `trial { $number }`.
 lesson_trial_headline = Испытание { $number }. { $result }
@@ -86,6 +88,6 @@ lesson_trial_choose = Введите `trial` и номер непройденн�
 lesson_trial_no_copy = У испытания { $number } нет завершённой копии.
 travel_in_excerpt = { $at }: просмотр копии, работавшей с { $start } до { $end }
 lesson_rolled_back = Последнее обновление { $name } откатилось к прежнему описанию с образом { $image }. Так действует `failure_action: rollback`, если новая задача завершается или не проходит проверку работоспособности.
-lesson_solution_withheld = Решение к этому заданию не прилагается.
+lesson_solution_withheld = Решение к этой самостоятельной работе не прилагается.
 lesson_no_more_help = Подсказок больше нет.
 lesson_trial_unfinished = Одну из проверок не удалось завершить: она шла слишком долго

@@ -6,13 +6,15 @@ lesson_step = Шаг { $number } из { $count }
 lesson_begin = Enter — начать.
 lesson_continue = Enter — дальше.
 lesson_more = Enter — следующая страница.
+lesson_key_first_page = к началу
+lesson_key_uncover = вернуться к уроку
 lesson_commands = Команды: hint goal task solution again
 lesson_release = Нажмите Enter, чтобы это произошло. Сначала можно осмотреть кластер.
-lesson_help = Команды урока: `hint` — подсказка, `goal` — что осталось сделать, `task` — задание, `solution` — решение, `again` — начать шаг заново с прежними файлами, `recover` — вернуть отменённые изменения файлов, `back` — вернуться к предыдущему шагу, `undo` — отменить последнее изменение. Enter продвигает время. Ctrl-D — сохранить и выйти.
+lesson_help = Команды урока: `hint` — подсказка, `goal` — что осталось сделать, `task` — условие и запреты, `solution` — решение, `again` — начать шаг заново с прежними файлами, `recover` — вернуть отменённые изменения файлов, `back` — вернуться к предыдущему шагу, `undo` — отменить последнее изменение. Enter — подождать. Ctrl-D — сохранить и выйти.
 lesson_hint = Подсказка { $number } из { $count }
 lesson_no_hint = Других подсказок нет. Решение покажет `solution`.
 lesson_solution = Решение:
-lesson_challenge = Задание: `solution` считается помощью.
+lesson_challenge = Решите самостоятельно. За `solution` снимаются баллы.
 lesson_done = Готово.
 lesson_failed = Попытка не удалась. `again` — начать шаг заново, `undo` — отменить последнее изменение.
 lesson_off_script = Кластер вышел за рамки сценария. PageDown возвращает к нему.
@@ -30,7 +32,7 @@ lesson_complete_last = Урок { $number } пройден, это был пос
 ## Predictions
 
 lesson_choose = Ваш прогноз? Введите букву ответа.
-lesson_confidence = Насколько вы уверены? 1 — наугад, 2 — скорее да, 3 — точно.
+lesson_confidence = Насколько вы уверены? 1 — наугад, 2 — не совсем, 3 — полностью.
 lesson_predict_first = Сначала сделайте прогноз. До этого доступны только команды просмотра.
 lesson_no_option = Ответа с такой буквой нет.
 lesson_prediction = Ваш прогноз
@@ -50,13 +52,13 @@ lesson_confirm_quit = Нажмите ту же клавишу ещё раз, ч�
 ## The `goal` command
 
 lesson_todo = Осталось сделать:
-lesson_todo_footer = Enter продвигает время. `task` — показать задание, `again` — начать шаг заново.
-lesson_todo_stable = Все условия выполнены, осталось немного подождать. Enter продвигает время.
+lesson_todo_footer = Enter — подождать. `task` — показать условие, `again` — начать шаг заново.
+lesson_todo_stable = Всё сделано, но результат должен немного продержаться. Enter — подождать.
 lesson_todo_run = выполнить `{ $command }`
 lesson_todo_fail = выполнить `{ $command }` и получить ошибку
 lesson_todo_output = выполнить `{ $command }` и увидеть в выводе «{ $text }»
 lesson_todo_error = выполнить `{ $command }` и получить ошибку «{ $text }»
-lesson_todo_repeat = повторить `{ $command }` (команда засчитывается только после остальной части задания)
+lesson_todo_repeat = повторить `{ $command }` (команда засчитывается только после остальной части шага)
 lesson_todo_retry = выполнить `{ $command }` без ошибки
 lesson_todo_wait = подождать (прошло { $passed } с из { $wanted })
 lesson_must_equal = нужно { $value }
@@ -89,10 +91,10 @@ lesson_field_vip = виртуальный IP-адрес
 ## Translations of the lesson commands, separated by commas. The English commands always work.
 
 lesson_alias_next = дальше
-lesson_alias_task = задание
+lesson_alias_task = условие, задание
 lesson_alias_again = заново, ещё раз, снова
 lesson_alias_hint = подсказка
-lesson_alias_help = помощь
+lesson_alias_help = помощь, справка
 lesson_alias_solution = решение
 lesson_alias_goal = цель, что дальше
 
@@ -126,18 +128,18 @@ lesson_draft_done = Объясните результат.
 
 lesson_recall = Команды покажет `solution`, без штрафа.
 lesson_now_assisted = Шаг будет засчитан как выполненный с помощью.
-lesson_hint_has_answer = Следующая подсказка содержит ответ. Если открыть её, задание не будет засчитано как решённое самостоятельно.
-lesson_no_hint_in_challenge = Подсказок больше нет. `solution` покажет ответ, и задание будет засчитано как выполненное с помощью.
+lesson_hint_has_answer = Следующая подсказка содержит ответ. Если открыть её, работа не будет засчитана как выполненная без помощи.
+lesson_no_hint_in_challenge = Подсказок больше нет. `solution` покажет ответ, и шаг будет засчитан как выполненный с помощью.
 lesson_steps_completed = Выполнено шагов: { $done } из { $steps }.
-lesson_unaided = Заданий решено самостоятельно: { $unaided } из { $total }.
+lesson_unaided = Самостоятельных работ выполнено без помощи: { $unaided } из { $total }.
 lesson_student_about = Для сдачи работы нужен ваш идентификатор. Добавить его позже нельзя.
 lesson_student_prompt = Введите его или просто нажмите Enter для тренировки:
 lesson_student_is = Ваш идентификатор: { $student }. Чтобы сменить его, запустите с `--student ID`.
 lesson_not_in_swarm = `{ $name }` — возможность лаборатории, которой нет в Swarm, поэтому в этом уроке она недоступна; используйте команды Docker
 lesson_practice = Это тренировка: идентификатор студента позже добавить нельзя.
-lesson_retake = Вы видели ответ на это задание в другой попытке, поэтому оно не считается решённым самостоятельно.
-lesson_grade_retake = Пересдача: ответ на задание был показан в другой попытке, и отметка об этом сохранена.
-lesson_challenge_presented = Задание: Page Down ведёт к решению.
+lesson_retake = Вы видели ответ к этой самостоятельной работе в другой попытке, поэтому она не считается выполненной без помощи.
+lesson_grade_retake = Пересдача: ответ к самостоятельной работе был показан в другой попытке, и отметка об этом сохранена.
+lesson_challenge_presented = Самостоятельная работа: Page Down ведёт к решению.
 recover_reverted = Отменены изменения в файлах: { $files }. Чтобы вернуть их, введите `recover` до выхода из урока.
 recover_done = Файлы возвращены: { $files }.
 recover_done_with_backups = Файлы возвращены: { $files }. Ваш более новый текст теперь в: { $backups }

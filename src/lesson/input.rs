@@ -23,7 +23,7 @@ pub(super) fn command_alias(typed: &str) -> Option<&'static str> {
 }
 
 /// Returns the index of the prediction option that a single letter selects.
-pub(super) fn option_index(typed: &str) -> Option<usize> {
+pub(crate) fn option_index(typed: &str) -> Option<usize> {
     let typed = typed.to_lowercase();
     // Cyrillic letters that look or sound like a, b and c take precedence over the keyboard position.
     match typed.as_str() {

@@ -131,42 +131,51 @@ impl<'a> Keep<'a> {
 
     /// States what would fail an attempt that starts with this inventory. `None` if nothing would.
     pub(super) fn describe(&self, inventory: &Inventory) -> Option<Text> {
-        let mut parts = Vec::new();
-        parts.extend(self.kept_names(inventory, Kind::Power).map(|names| t!(lesson_rule_stop, names)));
-        let objects = [Kind::Member, Kind::Service, Kind::Network, Kind::Container];
-        let mut objects: Vec<Text> = objects.into_iter().filter_map(|kind| self.kept_names(inventory, kind)).collect();
-        objects.dedup();
-        if !objects.is_empty() {
-            parts.push(t!(lesson_rule_remove, names = Text::join(objects, ", ")));
+        let stopped = self.kept_names(inventory, Kind::Power);
+        let members = self.kept_names(inventory, Kind::Member);
+        let mut sentences = Vec::new();
+        if stopped == members {
+            sentences.extend(stopped.map(|names| t!(lesson_rule_stop_or_remove, names = names.as_object())));
+        } else {
+            sentences.extend(stopped.map(|names| t!(lesson_rule_stop, names = names.as_object())));
+            sentences.extend(members.map(|names| t!(lesson_rule_remove, names = names.as_object())));
         }
-        let mut changes: Vec<(Text, Text)> = Vec::new();
-        for (kind, mut setting) in [
-            (Kind::Role, t!(lesson_rule_role)),
-            (Kind::Availability, t!(lesson_rule_availability)),
-            (Kind::Replicas, t!(lesson_rule_replicas)),
-            (Kind::Image, t!(lesson_rule_image)),
-        ] {
+        let of_nodes = [(Kind::Role, t!(lesson_rule_role)), (Kind::Availability, t!(lesson_rule_availability))];
+        sentences.extend(self.describe_settings(inventory, of_nodes));
+        let objects = [Kind::Service, Kind::Network, Kind::Container];
+        let objects = Vec::from_iter(objects.into_iter().filter_map(|kind| self.kept_names(inventory, kind)));
+        if !objects.is_empty() {
+            sentences.push(t!(lesson_rule_remove, names = Text::join(objects.iter().map(Names::as_object), ", ")));
+        }
+        let of_services = [(Kind::Replicas, t!(lesson_rule_replicas)), (Kind::Image, t!(lesson_rule_image))];
+        sentences.extend(self.describe_settings(inventory, of_services));
+        (!sentences.is_empty()).then(|| Text::join(sentences, " "))
+    }
+
+    /// A sentence for each setting that must be kept, or one for both if they are about the same objects.
+    fn describe_settings(&self, inventory: &Inventory, settings: [(Kind, Text); 2]) -> Vec<Text> {
+        let mut changes: Vec<(Text, Names)> = Vec::new();
+        for (kind, mut setting) in settings {
             let Some(names) = self.kept_names(inventory, kind) else { continue };
             if let Some((first, _)) = changes.pop_if(|(_, others)| *others == names) {
                 setting = t!(lesson_rule_either, first, second = setting);
             }
             changes.push((setting, names));
         }
-        parts.extend(changes.into_iter().map(|(setting, names)| t!(lesson_rule_change, setting, names)));
-        (!parts.is_empty()).then(|| t!(lesson_rules, rules = Text::join(parts, "; ")))
+        changes.into_iter().map(|(setting, names)| t!(lesson_rule_change, setting, names = names.as_owner())).collect()
     }
 
     /// The objects that must keep their fact of this kind.
-    fn kept_names(&self, inventory: &Inventory, kind: Kind) -> Option<Text> {
+    fn kept_names(&self, inventory: &Inventory, kind: Kind) -> Option<Names> {
         let all: Vec<&str> = inventory.all(kind).map(|(name, _)| name).collect();
         let kept: Vec<&str> = all.iter().copied().filter(|name| self.keeps(kind, name)).collect();
         match kept.len() {
             0 => None,
-            2.. if kept == all && OF_NODE.contains(&kind) => Some(t!(lesson_rule_nodes)),
+            2.. if kept == all && OF_NODE.contains(&kind) => Some(Names::AllNodes),
             3.. if kept == all && matches!(kind, Kind::Service | Kind::Replicas | Kind::Image) => {
-                Some(t!(lesson_rule_services))
+                Some(Names::AllServices)
             }
-            _ => Some(Text::Verbatim(kept.join(", "))),
+            _ => Some(Names::Listed(kept.join(", "))),
         }
     }
 
@@ -177,6 +186,32 @@ impl<'a> Keep<'a> {
     /// The items of `before` that `now` has lost.
     pub(super) fn losses(&self, before: &Inventory, now: &Inventory) -> Vec<Loss> {
         before.losses(now).into_iter().filter(|loss| self.keeps(loss.kind, &loss.name)).collect()
+    }
+}
+
+/// The objects that a rule is about. Some languages inflect them by their role in the sentence.
+#[derive(PartialEq, Eq)]
+enum Names {
+    AllNodes,
+    AllServices,
+    Listed(String),
+}
+
+impl Names {
+    fn as_object(&self) -> Text {
+        match self {
+            Self::AllNodes => t!(lesson_rule_nodes),
+            Self::AllServices => t!(lesson_rule_services),
+            Self::Listed(names) => Text::Verbatim(names.clone()),
+        }
+    }
+
+    fn as_owner(&self) -> Text {
+        match self {
+            Self::AllNodes => t!(lesson_rule_of_nodes),
+            Self::AllServices => t!(lesson_rule_of_services),
+            Self::Listed(_) => self.as_object(),
+        }
     }
 }
 

@@ -1,13 +1,15 @@
 //! The dialogue of a lesson: handles lesson commands, leaves other input to the lab, and returns wrapped text.
 //!
-//! Plain mode prints the text as it is. The terminal UI draws [`LessonPresenter::heading`] and [`LessonPresenter::footing`] in its frame.
+//! Plain mode prints each response as it is. The terminal UI's pane and the page's panel show the lesson's state by
+//! themselves, so responses to them leave it out.
 
 use super::input::{command_alias, other_layout};
 use super::suggestions::Suggestions;
 use super::{Flow, Guide, Language, LessonText, Line, PAGE, Phase, PredictionText, StepEvaluator, StepText, seat};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text, t};
-use crate::session::{Entry, Timeline, is_known_line, is_read_only_line};
+use crate::session::{Timeline, is_known_line, is_read_only_line};
+use pane::Detail;
 use restart::{Restart, RevertedFiles};
 use std::sync::Arc;
 use unicode_width::UnicodeWidthStr;
@@ -21,11 +23,13 @@ mod incident;
 mod listing;
 mod miss;
 mod missing;
+mod pane;
 mod panel;
 mod predictions;
 mod restart;
 mod results;
 mod setbacks;
+mod state;
 mod submission;
 mod trials;
 mod waiting;
@@ -93,6 +97,8 @@ pub struct LessonPresenter {
     next: Next,
     /// Set while a graphical front end shows the lesson.
     panel: Option<panel::PanelState>,
+    /// Set while the terminal UI's pane shows the lesson.
+    pane: Option<Detail>,
     /// Set if the lesson is a generated incident.
     incident: Option<Box<Dialogue>>,
     /// What the last screen says about handing in.
@@ -100,8 +106,6 @@ pub struct LessonPresenter {
     extras: Arc<course_files::Extras>,
     /// The number of finished commands when the running one was last found to be stalled or not.
     stall_checked: Option<usize>,
-    /// The last input, if the pane shows a response to a command. The next command or an undo may make that untrue.
-    responded_at: Option<Entry>,
     /// Identifies the failed trials that were last reported.
     trials_reported: Option<Time>,
     classroom: classroom::Classroom,
@@ -132,11 +136,11 @@ impl LessonPresenter {
             interactive: false,
             changed: false,
             panel: None,
+            pane: None,
             incident: None,
             submission: None,
             extras: Arc::default(),
             stall_checked: None,
-            responded_at: None,
             trials_reported: None,
             classroom: classroom::Classroom::default(),
             reverted: RevertedFiles::default(),
@@ -288,6 +292,12 @@ impl LessonPresenter {
 
     /// Renders the current step and phase in full.
     pub(crate) fn render_step(&mut self, timeline: &Timeline) -> String {
+        self.mark_presented(timeline);
+        self.state_text(timeline, true)
+    }
+
+    /// Like [`Self::render_step`], as part of a response.
+    fn repeat_step(&mut self, timeline: &Timeline) -> String {
         self.render_phase(timeline, true)
     }
 
@@ -309,38 +319,25 @@ impl LessonPresenter {
         (presenter, viewed)
     }
 
+    /// Presents the current phase in a response. Unless it is `full`, only a new step has its title.
     fn render_phase(&mut self, timeline: &Timeline, full: bool) -> String {
-        if let Some(dialogue) = &self.incident {
-            return self.incident_text(dialogue);
-        }
-        let new = full || self.presented.0 != self.guide.flow.step_index() || self.presented.1 == Phase::Intro;
-        (self.presented, self.commands_seen) = (self.position(), timeline.present().done());
-        self.presented_loss = self.early_loss(timeline);
-        let title = if new && !self.is_framed() { self.title() } else { String::new() };
-        if self.has_panel() {
-            return String::new();
-        }
-        if let Some(notice) = &self.presented_loss {
-            return notice.clone();
-        }
-        match self.guide.flow.phase() {
-            Phase::Intro => self.greeting(),
-            Phase::Asks(index) => title + &self.challenge_line() + &self.question(index),
-            Phase::Ready => {
-                let fault = self.step().map_or_else(String::new, |step| self.interpolate(timeline, &step.fault));
-                let event = format!("{}: {fault}", t!(panel_event).render(self.locale));
-                let challenge = self.challenge_line();
-                format!("{title}{challenge}{}\n\n{}\n", self.wrapped(&event), self.message(t!(lesson_release)))
-            }
-            Phase::Works => title + &self.task(timeline),
-            Phase::Broken => self.violation_text(timeline),
-            Phase::Done => self.completion_text(timeline),
-            Phase::Over => self.recap(),
+        let is_new = self.presented.0 != self.guide.flow.step_index() || self.presented.1 == Phase::Intro;
+        self.mark_presented(timeline);
+        if self.draws_state() { String::new() } else { self.state_text(timeline, full || is_new) }
+    }
+
+    /// Notes that the student has seen the current phase, so that it causes no feedback.
+    pub(crate) fn mark_presented(&mut self, timeline: &Timeline) {
+        if !self.is_incident() {
+            self.presented = self.position();
+            self.commands_seen = timeline.present().done();
+            self.presented_loss = self.early_loss(timeline);
         }
     }
 
     /// Handles a line typed by the student.
     pub(crate) fn handle_line(&mut self, timeline: &mut Timeline, line: &str) -> InputResult {
+        self.set_detail(Detail::Task);
         if self.is_incident() {
             return self.hear_incident(timeline, line);
         }
@@ -357,44 +354,43 @@ impl LessonPresenter {
         }
         let goes_on = typed != "?" && (typed.chars().count() <= 1 || matches!(word.as_str(), "next" | "goal"));
         if goes_on && self.early_loss(timeline).is_some() {
-            return InputResult::Told(self.render_step(timeline));
+            return InputResult::Told(self.repeat_step(timeline));
         }
         if let Phase::Asks(index) = self.guide.flow.phase() {
             if let Some(response) = self.handle_answer(timeline, index, typed) {
-                return InputResult::Told(if self.has_panel() { String::new() } else { response });
+                return InputResult::Told(if self.draws_state() { String::new() } else { response });
             }
             // No command is a single letter, so treat it as an invalid answer.
             if typed.chars().count() == 1 && typed != "?" {
-                let question = if self.has_panel() { String::new() } else { self.question(index) };
+                let question = if self.draws_state() { String::new() } else { self.question(index) };
                 return InputResult::Told(format!("{}\n\n{question}", self.message(t!(lesson_no_option))));
             }
         }
         let awaiting_answer = matches!(self.guide.flow.phase(), Phase::Asks(_));
         if awaiting_answer && matches!(word.as_str(), "goal" | "g" | "hint" | "h" | "solution" | "task" | "t") {
             let is_task = word.starts_with('t');
-            return InputResult::Told(if is_task { self.render_step(timeline) } else { self.answer_first(timeline) });
+            return InputResult::Told(if is_task { self.repeat_step(timeline) } else { self.answer_first(timeline) });
         }
         let response = match word.as_str() {
             "" | "next" | "n" => self.advance(timeline),
             // No step has begun, so the help would not be recorded.
-            "solution" if self.guide.flow.phase() == Phase::Intro => self.render_step(timeline),
+            "solution" if self.guide.flow.phase() == Phase::Intro => self.repeat_step(timeline),
             "hint" | "h" if self.has_panel() => self.open_hint(timeline),
             "solution" if self.has_panel() => self.open_solution(timeline),
             // A completed step shows its result instead of a hint.
-            "hint" | "h" if self.guide.flow.phase() == Phase::Done => self.completion_text(timeline),
+            "hint" | "h" if self.guide.flow.phase() == Phase::Done => self.render_phase(timeline, false),
             "solution" if self.guide.flow.phase() == Phase::Done => {
-                format!("{}\n{}", self.solution(timeline), self.completion_text(timeline))
+                format!("{}\n{}", self.solution(timeline), self.render_phase(timeline, false))
             }
             "hint" | "h" => self.hint(timeline),
             "goal" | "g" => self.answer_goal(timeline),
-            "task" | "t" if self.guidance().is_some() => self.render_step(timeline) + &self.rules_paragraph(),
-            "task" | "t" => self.render_step(timeline),
+            "task" | "t" => self.answer_task(timeline),
             "solution" => self.solution(timeline),
             "again" => self.restart(timeline, Restart::ThisStep),
             "recover" => self.recover_files(timeline),
-            "back" if self.guide.flow.phase() == Phase::Intro => self.render_step(timeline),
+            "back" if self.guide.flow.phase() == Phase::Intro => self.repeat_step(timeline),
             "back" if self.guide.flow.phase() == Phase::Over => {
-                format!("{}\n\n{}", self.message(t!(lesson_no_way_back)), self.render_step(timeline))
+                format!("{}\n\n{}", self.message(t!(lesson_no_way_back)), self.repeat_step(timeline))
             }
             "back" => self.restart(timeline, Restart::PreviousStep),
             "?" => format!("{}\n", self.message(t!(lesson_help))),
@@ -409,9 +405,6 @@ impl LessonPresenter {
                 None => return InputResult::Lab,
             },
         };
-        if !matches!(word.as_str(), "goal" | "g") {
-            self.responded_at = None;
-        }
         InputResult::Told(response)
     }
 
@@ -445,24 +438,18 @@ impl LessonPresenter {
             return None;
         }
         if self.position() != self.presented || self.early_loss(timeline) != self.presented_loss {
-            self.responded_at = None;
+            self.set_detail(Detail::Task);
             self.review_ending(timeline);
             return Some(self.render_phase(timeline, false));
         }
-        let seen = self.commands_seen;
         let response = self.miss(timeline);
         let failed_at = self.guide.flow.evaluator().and_then(StepEvaluator::failed_trials_at);
         let has_new_trials =
             std::mem::replace(&mut self.trials_reported, failed_at) != failed_at && failed_at.is_some();
-        let response = response.or_else(|| has_new_trials.then(|| self.todo_list(timeline)));
-        let last = timeline.present().inputs().last();
-        let is_rewritten = self.responded_at.as_ref() != last && timeline.present().is_idle(self.guide.learner);
-        let is_stale = self.responded_at.is_some() && (seen != self.commands_seen || is_rewritten);
-        let response = response.or_else(|| is_stale.then(|| self.status(timeline)))?;
-        if self.live {
-            self.responded_at = last.cloned();
-        }
-        Some(response)
+        let response = response.or_else(|| has_new_trials.then(|| self.present_goals(timeline)));
+        // The notice about a stalled command must not outlast it.
+        let has_stall_ended = timeline.present().is_idle(self.guide.learner) && self.stall_checked.take().is_some();
+        response.or_else(|| (has_stall_ended && self.draws_state()).then(String::new))
     }
 
     /// The next suggested command that has not been typed yet, or else that of a solution on the screen.
@@ -481,7 +468,8 @@ impl LessonPresenter {
                     self.presented = self.position();
                     // In plain mode, the fault's output would otherwise follow that of the student's next command.
                     let printed = if self.live { String::new() } else { self.take_lesson_output(timeline) };
-                    return printed + &self.failed_setup(timeline).unwrap_or_default() + &self.task(timeline);
+                    let task = if self.draws_state() { String::new() } else { self.task(timeline) };
+                    return printed + &self.failed_setup(timeline).unwrap_or_default() + &task;
                 }
             }
             // In the terminal UI, time already advances.
@@ -489,6 +477,12 @@ impl LessonPresenter {
                 self.reconsider(timeline);
                 if self.has_panel() {
                     return self.setback_text(timeline);
+                }
+                // Until the student has begun, the goals would only repeat the task.
+                if self.is_faded() || self.has_begun(timeline) || self.is_stuck(timeline) {
+                    let advice = self.answer_goal(timeline);
+                    self.show_progress(timeline);
+                    return advice;
                 }
             }
             // In plain mode, advance the time so that the student need not type `wait`.
@@ -516,33 +510,6 @@ impl LessonPresenter {
 
     fn interpolate(&self, timeline: &Timeline, line: &Line) -> String {
         self.guide.text(timeline, line)
-    }
-
-    /// `Step 2 of 6: Cut the power of w2`
-    fn title(&self) -> String {
-        let flow = &self.guide.flow;
-        let number = flow.step_index().map_or(0, |at| at + 1);
-        let title = self.step().map_or("", |step| step.title.as_str());
-        let head = t!(lesson_step, number, count = flow.lesson.steps.len()).render(self.locale);
-        format!("{}\n\n", self.wrapped(&format!("{head}: {title}")))
-    }
-
-    /// The step's instructions and suggested commands.
-    fn task(&self, timeline: &Timeline) -> String {
-        if self.has_panel() {
-            return String::new();
-        }
-        let Some(step_text) = self.step() else { return String::new() };
-        let text = self.wrapped(&self.interpolate(timeline, &step_text.text));
-        // Other steps say what to do, so they state their rules only on request.
-        let is_challenge = self.guide.flow.step().is_some_and(|step| step.challenge);
-        let rules = if is_challenge { self.rules_paragraph() } else { String::new() };
-        let terms = self.suggestions(timeline) + &rules;
-        // The pane rests on its last page, which must show the task.
-        if is_challenge && self.live && !self.is_demonstration() && text.lines().count() > PAGE.1 {
-            return format!("{}\n{text}\n", terms.trim_start());
-        }
-        format!("{text}\n{terms}")
     }
 }
 

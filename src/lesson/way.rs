@@ -1,6 +1,7 @@
 //! Answers "how do I go on?" by trying each way on a copy of the lesson: waiting, the step's commands, `again` and `back`.
 
 use super::rehearsal::{Player, Route, changes_something};
+use super::spoiler::Spoiler;
 use super::{Guide, Line, Phase, Step};
 use crate::session::{Input, Marker, Timeline, is_read_only_line};
 
@@ -29,28 +30,34 @@ pub(super) struct Outlook {
     pub way: Way,
     /// Waiting meets at least one more goal, or must precede the commands.
     pub waiting_helps: bool,
+    /// The line that makes a way back necessary. [`Self::of`] does not look for it.
+    pub spoiler: Option<Spoiler>,
 }
 
 impl Outlook {
+    fn new(way: Way, waiting_helps: bool) -> Self {
+        Self { way, waiting_helps, spoiler: None }
+    }
+
     pub(super) fn of(guide: &Guide, timeline: &Timeline) -> Self {
-        let Some(step) = guide.flow.step() else { return Self { way: Way::Unknown, waiting_helps: false } };
+        let Some(step) = guide.flow.step() else { return Self::new(Way::Unknown, false) };
         let now = Player::branch(guide, timeline);
         let waited = now.after_waiting();
         if waited.phase() == Phase::Done {
-            return Self { way: Way::Wait, waiting_helps: true };
+            return Self::new(Way::Wait, true);
         }
         let waiting_helps = waited.has_progressed_since(&now);
         if step.withholds_solution() {
-            return Self { way: Way::Withheld, waiting_helps };
+            return Self::new(Way::Withheld, waiting_helps);
         }
         if now.phase() == Phase::Works
             && let Some(route) = now.find_route_beyond(&waited)
         {
-            return Self { way: Way::Commands(route.lines), waiting_helps };
+            return Self::new(Way::Commands(route.lines), waiting_helps);
         }
         match now.find_route_after_pause(&waited) {
-            Some(route) => Self { way: Way::Commands(route.lines), waiting_helps: true },
-            None => Self { way: way_back(guide, timeline).unwrap_or(Way::Unknown), waiting_helps: false },
+            Some(route) => Self::new(Way::Commands(route.lines), true),
+            None => Self::new(way_back(guide, timeline).unwrap_or(Way::Unknown), false),
         }
     }
 }
@@ -174,7 +181,7 @@ impl Player {
 
     /// Plays the solutions on a copy, up to that of the step with the index `last`. Returns the lines that completed
     /// the first of those steps, or the index of the step that failed.
-    fn solve_through(&self, last: usize) -> Result<Vec<Line>, usize> {
+    pub(super) fn solve_through(&self, last: usize) -> Result<Vec<Line>, usize> {
         let mut player = Self::branch(&self.guide, &self.timeline);
         let mut first = None;
         loop {

@@ -50,11 +50,8 @@ impl Guide {
         let previous = self.flow.step_index().unwrap_or(self.flow.lesson.steps.len()).checked_sub(1);
         let target = match previous {
             Some(index) => {
-                let note = Directive::Next(self.flow.lesson.steps[index].id.clone()).to_string();
                 let inputs = timeline.present().inputs();
-                let entered = inputs.iter().rposition(|entry| {
-                    matches!(&entry.input, Input::Typed { terminal, text } if *terminal == self.teacher && *text == note)
-                });
+                let entered = self.input_that_entered(timeline.present(), index);
                 entered.map(|index| (inputs[index].at.event + index as u64 + 1, None))
             }
             // Once the first step is done, that line would be one after its end.
@@ -64,6 +61,38 @@ impl Guide {
             Some(target) => self.return_to(timeline, target, Some(previous.unwrap_or(0))),
             None => self.return_to(timeline, (self.restart_position, None), self.flow.step_index()),
         }
+    }
+
+    /// The index of the input with which the step with this index was entered.
+    pub(in crate::lesson) fn input_that_entered(&self, session: &Session, step: usize) -> Option<usize> {
+        let note = Directive::Next(self.flow.lesson.steps.get(step)?.id.clone()).to_string();
+        session.inputs().iter().rposition(|entry| {
+            matches!(&entry.input, Input::Typed { terminal, text } if *terminal == self.teacher && *text == note)
+        })
+    }
+
+    /// Discards the input with this index, and everything after it.
+    pub(in crate::lesson) fn rewind_to_input(
+        &mut self,
+        timeline: &mut Timeline,
+        index: usize,
+    ) -> Result<(), TravelError> {
+        let at = timeline.present().inputs()[index].at;
+        self.rewind(timeline, (at.event + index as u64, Some(at.at)))
+    }
+
+    /// Discards the history after `target`.
+    fn rewind(&mut self, timeline: &mut Timeline, target: Target) -> Result<(), TravelError> {
+        timeline.seek_position(target.0)?;
+        if timeline.is_past() {
+            timeline.fork();
+        }
+        // Time may have passed between the last event and the input, and the previous step may have ended in it.
+        if let Some(time) = target.1 {
+            timeline.run(time);
+        }
+        self.look(timeline);
+        Ok(())
     }
 
     /// Writes files on the student's behalf, so that `undo` can take them back.
@@ -84,15 +113,7 @@ impl Guide {
     /// Discards the history after `target`, and continues from there into the step with this index.
     fn return_to(&mut self, timeline: &mut Timeline, target: Target, step: Option<usize>) -> Result<(), TravelError> {
         let abandoned = self.flow.clone();
-        timeline.seek_position(target.0)?;
-        if timeline.is_past() {
-            timeline.fork();
-        }
-        // Time may have passed between the last event and the input, and the previous step may have ended in it.
-        if let Some(time) = target.1 {
-            timeline.run(time);
-        }
-        self.look(timeline);
+        self.rewind(timeline, target)?;
         self.return_to_prompt(timeline);
         if abandoned.phase() != Phase::Intro && (self.flow.phase() == Phase::Intro || self.flow.step_index() != step) {
             self.next(timeline);

@@ -138,9 +138,6 @@ impl LessonPresenter {
 
     /// The report, or the debrief after the submission.
     pub(super) fn incident_text(&self, dialogue: &Dialogue) -> String {
-        if self.has_panel() {
-            return String::new();
-        }
         if let Some(score) = &dialogue.tracker.score {
             return self.debrief(dialogue, score);
         }
@@ -160,6 +157,17 @@ impl LessonPresenter {
         } else {
             format!("{title}{reports}\n{system}\n\n{task}")
         }
+    }
+
+    /// Like [`Self::incident_text`], as part of a response.
+    fn repeat_incident(&self, dialogue: &Dialogue) -> String {
+        if self.draws_state() { String::new() } else { self.incident_text(dialogue) }
+    }
+
+    /// The report for the pane. Hints cost points, so they stay below it until the submission.
+    pub(super) fn report_with_hints(&self, dialogue: &Dialogue) -> String {
+        let text = self.incident_text(dialogue);
+        if dialogue.tracker.score.is_some() { text } else { text + &self.opened_hints(dialogue, None) }
     }
 
     /// Describes the application and its cluster.
@@ -203,11 +211,11 @@ impl LessonPresenter {
         let arguments: Vec<&str> = words.collect();
         let is_over = dialogue.tracker.score.is_some();
         Some(match (command.as_str(), arguments.as_slice()) {
-            ("task" | "t", []) => self.incident_text(dialogue),
+            ("task" | "t", []) => self.repeat_incident(dialogue),
             ("" | "next" | "check" | "submit" | "hint" | "goal" | "solution" | "again", []) | ("diagnose", _)
                 if is_over =>
             {
-                self.incident_text(dialogue)
+                self.repeat_incident(dialogue)
             }
             _ if is_over => return None,
             ("goal" | "g", []) => self.incident_goal(dialogue),
@@ -379,6 +387,6 @@ impl LessonPresenter {
         if let Some(Ok(outage)) = dialogue.tracker.score.as_ref().map(|score| &score.outage) {
             self.guide.run(timeline, timeline.now().max(dialogue.tracker.reported() + *outage));
         }
-        self.incident_text(dialogue)
+        self.repeat_incident(dialogue)
     }
 }

@@ -9,9 +9,7 @@ use unicode_width::UnicodeWidthStr;
 impl LessonPresenter {
     /// The suggested commands, or what the student is told in their place, after an empty line.
     pub(super) fn suggestions(&self, timeline: &Timeline) -> String {
-        let rest = self.rest_of_solution(timeline);
         match self.remark_on_help() {
-            _ if self.is_demonstration() && !rest.is_empty() => format!("\n{}", self.listing(rest)),
             Some(remark) => format!("\n{}\n", self.message(remark)),
             None if self.guide.flow.step().is_none_or(|step| step.suggested.is_empty()) => String::new(),
             None => format!("\n{}", self.listing(Suggestions::of(&self.guide, timeline).lines)),

@@ -2,11 +2,9 @@
 //! and whether the student should restart.
 
 use super::LessonPresenter;
-use super::advice::setback;
 use super::difference::{Difference, Expected, arguments, lab_command, option_after_image};
 use crate::i18n::Text;
 use crate::lesson::rehearsal::Player;
-use crate::lesson::way::Way;
 use crate::lesson::{Phase, seat};
 use crate::session::shell::{LabCommand, lab_command as parse_lab_command, parse_script};
 use crate::session::{CompletedCommand, Timeline, is_read_only_line, is_read_only_program};
@@ -66,12 +64,8 @@ impl LessonPresenter {
         let may_be_stuck = has_strayed || has_failed || has_changed_hosts || is_still_stuck;
         let mut way_back = None;
         if may_be_stuck && !has_second_swarm && too_early.is_none() {
-            let way = self.reconsider(timeline).way;
-            // A challenge has many solutions, and the first command of another often rules out the lesson's.
-            let is_own_way = is_challenge && !has_changed_hosts && matches!(way, Way::Again(_));
-            if !is_own_way {
-                way_back = setback(&way);
-            }
+            let outlook = self.reconsider(timeline);
+            way_back = self.setback_of(&outlook);
         }
         if has_failed
             && way_back.is_some()
@@ -82,26 +76,13 @@ impl LessonPresenter {
         }
         differences.extend(too_early.or(way_back));
         if differences.is_empty() && !has_strayed && !(has_failed && (has_second_swarm || is_challenge)) {
-            // The notice about a stalled command must not outlast it.
-            return (self.live && self.stall_checked == Some(seen)).then(|| self.task(timeline));
+            return None;
         }
-        let todo = self.todo_list(timeline);
-        // The pane shows one text at a time, so it repeats what the student needs next.
+        let goals = self.present_goals(timeline);
         if differences.is_empty() {
-            return Some(if self.live { format!("{todo}\n{}", self.task(timeline)) } else { todo });
+            return Some(goals);
         }
-        let reasons = self.message(Text::join(differences, " "));
-        let suggestions = if self.live && !self.has_panel() { self.suggestions(timeline) } else { String::new() };
-        Some(format!("{reasons}\n{suggestions}\n{todo}"))
-    }
-
-    /// The step with what is left to do now, in place of an earlier response.
-    pub(super) fn status(&mut self, timeline: &Timeline) -> String {
-        let notice = match self.guide.flow.phase() {
-            Phase::Works => return format!("{}\n{}", self.todo_list(timeline), self.task(timeline)),
-            _ => self.second_swarm(timeline).map(|notice| format!("{}\n\n", self.wrapped(&notice))),
-        };
-        notice.unwrap_or_default() + &self.render_step(timeline)
+        Some(format!("{}\n\n{goals}", self.message(Text::join(differences, " "))))
     }
 
     fn expected_commands(&self, timeline: &Timeline) -> Vec<Expected> {

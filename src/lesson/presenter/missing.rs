@@ -1,26 +1,46 @@
 //! Describes the unmet conditions of a step in the student's language.
 
 use super::LessonPresenter;
-use super::advice::setback;
 use super::goals::{current_value, sentence, value_goal};
+use super::pane::Detail;
 use crate::docker::command_named;
-use crate::i18n::{ToText, t};
+use crate::i18n::{Text, ToText, t};
 use crate::lesson::way::Outlook;
 use crate::lesson::{Phase, StepEvaluator};
 use crate::predicate::UnmetCondition;
 use crate::session::Timeline;
 
 impl LessonPresenter {
-    /// Responds to `goal`. Time may have passed, so the advice is computed again.
+    /// Responds to `goal`.
     pub(super) fn answer_goal(&mut self, timeline: &Timeline) -> String {
-        if self.gives_advice() {
-            self.reconsider(timeline);
-        }
-        if !self.has_panel() {
+        let outlook = self.gives_advice().then(|| self.reconsider(timeline));
+        if !self.draws_state() {
             return self.goal(timeline);
         }
-        self.show_goals();
-        if self.gives_advice() { self.setback_text(timeline) } else { String::new() }
+        if self.has_panel() {
+            self.show_goals();
+            return if outlook.is_some() { self.setback_text(timeline) } else { String::new() };
+        }
+        let Some(outlook) = outlook else { return String::new() };
+        self.set_detail(Detail::Goals);
+        // The frame and the last row name the commands and the key for waiting.
+        match self.setback_of(&outlook) {
+            Some(setback) => self.message(setback),
+            None if self.is_own_way(&outlook) => self.message(t!(lesson_todo_own_way)),
+            None if outlook.waiting_helps => String::new(),
+            None => self.message(t!(lesson_todo_no_waiting)),
+        }
+    }
+
+    /// Lists the goals below the pane's task, unless the student has to go back.
+    pub(super) fn show_progress(&mut self, timeline: &Timeline) {
+        self.set_detail(if self.is_stuck(timeline) { Detail::Task } else { Detail::Progress });
+    }
+
+    /// What is left to do, as part of a response.
+    pub(super) fn present_goals(&mut self, timeline: &Timeline) -> String {
+        self.show_progress(timeline);
+        if self.draws_state() { String::new() } else { self.todo_list(timeline) }
     }
 
     /// Lists the conditions that are still unmet, and says how to go on.
@@ -39,32 +59,37 @@ impl LessonPresenter {
         if self.guide.flow.phase() != Phase::Works {
             return format!("{}\n", self.wrapped(&self.lesson_text.goal));
         }
-        match self.todo_list(timeline) {
-            _ if self.guide.flow.evaluator().is_some_and(StepEvaluator::awaits_trials) => {
-                format!("{}\n", self.message(t!(lesson_todo_trials)))
-            }
-            list if list.is_empty() => format!("{}\n", self.message(t!(lesson_todo_stable))),
-            list => self.with_advice(timeline, &list),
+        if self.awaited_result(timeline).is_some() {
+            return self.goals_text(timeline);
+        }
+        let outlook = self.known_outlook(timeline).cloned().unwrap_or_else(|| Outlook::of(&self.guide, timeline));
+        let advice = match self.setback_of(&outlook) {
+            Some(setback) => setback,
+            None if self.is_own_way(&outlook) => t!(lesson_todo_own_way),
+            None if outlook.waiting_helps => t!(lesson_todo_footer),
+            None => Text::join([t!(lesson_todo_no_waiting), t!(lesson_todo_commands)], " "),
+        };
+        format!("{}\n{}\n", self.todo_list(timeline), self.message(advice))
+    }
+
+    /// What is left to do, even if that is only to wait.
+    pub(super) fn goals_text(&self, timeline: &Timeline) -> String {
+        match self.awaited_result(timeline) {
+            Some(text) => format!("{}\n", self.message(text)),
+            None => self.todo_list(timeline),
         }
     }
 
-    fn with_advice(&self, timeline: &Timeline, goals: &str) -> String {
-        let outlook = self.known_outlook(timeline).cloned().unwrap_or_else(|| Outlook::of(&self.guide, timeline));
-        let advice = match setback(&outlook.way) {
-            // The pane is read from its first page, and plain text from its end.
-            Some(setback) if self.live => return format!("{}\n\n{goals}", self.message(setback)),
-            Some(setback) => setback,
-            None if outlook.waiting_helps => t!(lesson_todo_footer),
-            None => t!(lesson_todo_act),
-        };
-        format!("{goals}\n{}\n", self.message(advice))
+    /// Says so if the step only waits for its trials or for the end of its stability period.
+    fn awaited_result(&self, timeline: &Timeline) -> Option<Text> {
+        if self.guide.flow.evaluator().is_some_and(StepEvaluator::awaits_trials) {
+            return Some(t!(lesson_todo_trials));
+        }
+        self.todo_list(timeline).is_empty().then(|| t!(lesson_todo_stable))
     }
 
     /// The unmet conditions as a list, followed by what the cluster is still doing. Empty if all are met.
     pub(super) fn todo_list(&self, timeline: &Timeline) -> String {
-        if self.has_panel() {
-            return String::new();
-        }
         if self.guide.flow.evaluator().is_some_and(|evaluator| evaluator.is_attached(timeline.present())) {
             return format!("{}\n", self.message(t!(lesson_todo_detach)));
         }

@@ -227,7 +227,7 @@ impl LessonPresenter {
         blocks
     }
 
-    fn opened_hint_count(&self) -> usize {
+    pub(super) fn opened_hint_count(&self) -> usize {
         self.guide.flow.record().map_or(0, |record| record.hints + record.late)
     }
 
@@ -254,7 +254,6 @@ impl LessonPresenter {
         let mut blocks = self.prose(&self.interpolate(timeline, &text.text));
         if step.challenge {
             blocks.extend(self.remark_on_help().into_iter().flat_map(|remark| self.prose(&self.text(remark))));
-            blocks.extend(self.rules().map(|rules| Block::Remark(spans(&self.text(rules)))));
         } else if !self.is_faded() && !step.suggested.is_empty() {
             let Suggestions { lines, next } = Suggestions::of(&self.guide, timeline);
             let commands = lines.into_iter().enumerate().map(|(at, line)| Command { next: next == Some(at), line });
@@ -314,8 +313,8 @@ impl LessonPresenter {
                 blocks.extend(note(Tone::Success, t!(lesson_prediction_correct), chosen, None));
             }
             Some(actual) => {
-                blocks.extend(note(Tone::Failure, t!(lesson_prediction_incorrect), chosen, None));
                 blocks.extend(note(Tone::Info, t!(lesson_result), actual, None));
+                blocks.extend(note(Tone::Failure, t!(lesson_prediction_incorrect), chosen, None));
             }
             None => {
                 blocks.extend(note(Tone::Info, t!(lesson_prediction), chosen, Some(self.text(t!(lesson_not_scored)))))

@@ -57,21 +57,32 @@ impl LessonPresenter {
                 self.choices(self.prediction(index)?.0).into_iter().find(|(letter, _)| *letter == typed)?.1
             }
         };
+        let question = self.confidence_question(index, option)?;
+        self.answer = Some(option);
+        Some(question)
+    }
+
+    fn confidence_question(&self, index: usize, option: usize) -> Option<String> {
         let (prediction, prediction_text) = self.prediction(index)?;
         let chosen = prediction_text.options.get(&prediction.options.get(option)?.id)?;
         let chosen = self.labelled(t!(lesson_prediction), &chosen.text);
-        self.answer = Some(option);
         Some(format!("{chosen}\n{}\n", self.message(t!(lesson_confidence))))
+    }
+
+    /// The question with the chosen option, while that waits for its confidence level.
+    pub(super) fn pending_answer(&self, index: usize) -> Option<String> {
+        let confidence = self.confidence_question(index, self.answer?)?;
+        Some(format!("{}\n\n{confidence}", self.wrapped(&self.prediction(index)?.1.ask)))
     }
 
     /// Responds to a command that must wait for the prediction, or for its confidence level.
     pub(super) fn answer_first(&mut self, timeline: &Timeline) -> String {
         match self.answer {
-            Some(_) if self.has_panel() => format!("{}\n", self.message(t!(lesson_confidence_first))),
+            Some(_) if self.draws_state() => format!("{}\n", self.message(t!(lesson_confidence_first))),
             Some(_) => {
                 format!("{}\n", self.message(Text::join([t!(lesson_confidence_first), t!(lesson_confidence)], " ")))
             }
-            None => format!("{}\n\n{}", self.message(t!(lesson_predict_first)), self.render_step(timeline)),
+            None => format!("{}\n\n{}", self.message(t!(lesson_predict_first)), self.repeat_step(timeline)),
         }
     }
 
@@ -109,7 +120,7 @@ impl LessonPresenter {
         Some(format!("{}\n{answer}\n\n", self.options(prediction, prediction_text)))
     }
 
-    /// Compares the chosen option with the actual result. Each explanation follows the option that it is about.
+    /// The actual result, and then the chosen option if it differs. Each explanation follows the option that it is about.
     pub(super) fn outcome(&self, prediction_text: &PredictionText, chosen: &str, actual: Option<&str>) -> String {
         let explained = |label: Text, id: &str| match prediction_text.options.get(id) {
             Some(OptionText { text, why }) => format!("{}{}\n", self.labelled(label, text), self.wrapped(why)),
@@ -121,14 +132,18 @@ impl LessonPresenter {
             None if is_unvoted => return String::new(),
             Some(actual) if actual == chosen => explained(t!(lesson_prediction_correct), chosen),
             Some(actual) => {
-                explained(t!(lesson_prediction_incorrect), chosen) + "\n" + &explained(t!(lesson_result), actual)
+                explained(t!(lesson_result), actual) + "\n" + &explained(t!(lesson_prediction_incorrect), chosen)
             }
             None => {
                 let chosen = prediction_text.options.get(chosen).map_or("", |option| option.text.as_str());
                 format!("{}{}\n", self.labelled(t!(lesson_prediction), chosen), self.message(t!(lesson_not_scored)))
             }
         };
-        format!("\n{}\n{feedback}", self.wrapped(&prediction_text.ask))
+        // The question is repeated only to tell several predictions apart.
+        if self.guide.flow.step().is_some_and(|step| step.predictions.len() > 1) {
+            return format!("\n{}\n{feedback}", self.wrapped(&prediction_text.ask));
+        }
+        format!("\n{feedback}")
     }
 
     fn labelled(&self, label: Text, text: &str) -> String {

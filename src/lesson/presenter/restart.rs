@@ -54,7 +54,7 @@ impl LessonPresenter {
         }
         let reverted = HostFiles::reverted(&discarded, timeline.present());
         let names = reverted.names(timeline.present(), self.guide.learner);
-        paragraphs.push(self.render_step(timeline));
+        paragraphs.push(self.repeat_step(timeline));
         let step = paragraphs.join("\n\n");
         let Some(files) = names else { return step };
         self.reverted.add(reverted, timeline.present());
@@ -78,8 +78,8 @@ impl LessonPresenter {
             Some(backups) => t!(recover_done_with_backups, files, backups),
             None => t!(recover_done, files),
         });
-        if self.live || self.position() != self.presented {
-            return format!("{notice}\n\n{}", self.render_step(timeline));
+        if self.position() != self.presented {
+            return format!("{notice}\n\n{}", self.repeat_step(timeline));
         }
         format!("{notice}\n")
     }

@@ -1,12 +1,11 @@
 //! Shows how a step ended, and the help on the way there: hints and the solution.
 
-use super::advice::setback;
 use super::{LessonPresenter, outcomes};
 use crate::i18n::{Text, t};
 use crate::lesson::keep::Keep;
 use crate::lesson::options::Guidance;
 use crate::lesson::rehearsal::Player;
-use crate::lesson::way::Way;
+use crate::lesson::way::{Outlook, Way};
 use crate::lesson::{Line, Phase, answer};
 use crate::session::Timeline;
 
@@ -32,7 +31,7 @@ impl LessonPresenter {
     }
 
     /// What the step in progress must preserve.
-    pub(super) fn rules(&self) -> Option<Text> {
+    fn rules(&self) -> Option<Text> {
         let flow = &self.guide.flow;
         if flow.phase() != Phase::Works {
             return None;
@@ -52,13 +51,22 @@ impl LessonPresenter {
         (is_first && answer::is_in(&hint.filled_with("x"), flow.step()?)).then(|| t!(lesson_hint_has_answer))
     }
 
+    fn hint_text(&self, timeline: &Timeline, index: usize) -> Option<String> {
+        let hints = &self.step()?.hints;
+        let hint = self.interpolate(timeline, hints.get(index)?);
+        let head = t!(lesson_hint, number = index + 1, count = hints.len()).render(self.locale);
+        Some(self.wrapped(&format!("{head}: {hint}")))
+    }
+
+    /// The hints that have been opened in this step, for a reader who cannot scroll back to them.
+    pub(super) fn opened_hints_text(&self, timeline: &Timeline) -> String {
+        let hints = (0..self.opened_hint_count()).map_while(|index| self.hint_text(timeline, index));
+        Vec::from_iter(hints).join("\n\n")
+    }
+
     pub(super) fn hint(&mut self, timeline: &mut Timeline) -> String {
-        let opened = self.guide.flow.record().map_or(0, |record| record.hints + record.late);
-        let hints = self.step().map_or(&[][..], |step| &step.hints);
-        let hint = match hints.get(opened) {
-            Some(hint) => {
-                let head = t!(lesson_hint, number = opened + 1, count = hints.len()).render(self.locale);
-                let text = self.wrapped(&format!("{head}: {}", self.interpolate(timeline, hint)));
+        let hint = match self.hint_text(timeline, self.opened_hint_count()) {
+            Some(text) => {
                 if self.hint_warning().is_some()
                     && let Some(step) = self.guide.flow.step().cloned()
                 {
@@ -76,11 +84,7 @@ impl LessonPresenter {
             None if self.guide.flow.is_in_challenge() => self.message(t!(lesson_no_hint_in_challenge)),
             None => self.message(t!(lesson_no_hint)),
         };
-        // The pane shows one text at a time, so it repeats the instructions. The hint must be on its first page.
-        if !self.live || self.guide.flow.phase() != Phase::Works {
-            return format!("{hint}\n");
-        }
-        format!("{hint}\n\n{}", self.task(timeline))
+        format!("{hint}\n")
     }
 
     /// Shows the commands that complete the step from the current state, or says how far the student must go back.
@@ -92,19 +96,30 @@ impl LessonPresenter {
         }
         let is_free = matches!(self.guidance(), Some(Guidance::New | Guidance::Faded));
         let (head, commands) = match self.guide.flow.phase() {
-            Phase::Works | Phase::Broken => match self.reconsider(timeline).way {
-                Way::Commands(lines) => {
+            Phase::Works | Phase::Broken => match self.reconsider(timeline) {
+                Outlook { way: Way::Commands(lines), .. } => {
                     self.remember_solution(timeline, &lines);
-                    (t!(lesson_solution), self.commands(timeline, &lines))
+                    if self.has_pane() {
+                        // The pane lists the remembered commands.
+                        (Text::default(), String::new())
+                    } else {
+                        (t!(lesson_solution), self.commands(timeline, &lines))
+                    }
                 }
                 // A challenge's answer stays hidden until it can be used.
-                Way::Again(lines) if !step.challenge || self.is_demonstration() => {
+                Outlook { way: Way::Again(lines), .. } if !step.challenge || self.is_demonstration() => {
                     (t!(lesson_solution_again), self.commands_after_restart(timeline, &lines))
                 }
                 _ if self.guide.flow.phase() == Phase::Broken => {
                     return format!("{}\n", self.message(self.failure_heading(timeline)));
                 }
-                way => return format!("{}\n", self.message(setback(&way).unwrap_or_else(|| t!(lesson_solution_wait)))),
+                outlook if self.is_own_way(&outlook) => {
+                    return format!("{}\n", self.message(t!(lesson_solution_from_start)));
+                }
+                outlook => {
+                    let advice = self.setback_of(&outlook).unwrap_or_else(|| t!(lesson_solution_wait));
+                    return format!("{}\n", self.message(advice));
+                }
             },
             // After the step is done, the solution is shown as an alternative.
             _ => (t!(lesson_solution), self.commands(timeline, &step.solution)),

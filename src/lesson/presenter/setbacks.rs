@@ -2,7 +2,7 @@
 //! that comes too early, and one that never ends.
 
 use super::LessonPresenter;
-use super::advice::setback;
+use super::advice::way_back;
 use crate::docker::command_named;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
@@ -61,18 +61,19 @@ impl LessonPresenter {
     }
 
     /// Responds to a `docker swarm init` outside a step. `seen` is the number of commands that have had their response.
-    pub(super) fn second_swarm_between_steps(&mut self, timeline: &Timeline, seen: usize) -> Option<String> {
+    pub(super) fn second_swarm_between_steps(&self, timeline: &Timeline, seen: usize) -> Option<String> {
         let session = timeline.present();
         session.done_since(seen.min(session.done())).iter().find(|command| command.is("docker swarm init"))?;
-        let notice = format!("{}\n", self.wrapped(&self.second_swarm(timeline)?));
-        Some(if self.live { format!("{notice}\n{}", self.render_step(timeline)) } else { notice })
+        Some(format!("{}\n", self.wrapped(&self.second_swarm(timeline)?)))
     }
 
     /// Says so if a command of the step's fault has failed, and the solution no longer works.
     pub(super) fn failed_setup(&mut self, timeline: &Timeline) -> Option<String> {
         let commands = timeline.present().done_since(self.guide.flow.evaluator()?.start().done());
         commands.iter().find(|command| command.terminal == self.guide.teacher && !command.succeeded())?;
-        let way_back = setback(&self.reconsider(timeline).way)?;
+        let outlook = self.reconsider(timeline);
+        // No way of the student's has begun yet.
+        let way_back = way_back(&outlook)?;
         Some(format!("{}\n\n", self.message(Text::join([t!(lesson_setup_failed), way_back], " "))))
     }
 
@@ -125,7 +126,7 @@ impl LessonPresenter {
     }
 
     /// Whether the student has run a command in this step.
-    pub(crate) fn has_begun(&self, timeline: &Timeline) -> bool {
+    pub(super) fn has_begun(&self, timeline: &Timeline) -> bool {
         let (session, learner) = (timeline.present(), self.guide.learner);
         let since = self.guide.flow.evaluator().map_or(session.done(), |evaluator| evaluator.start().done());
         session.done_since(since).iter().any(|command| command.terminal == learner)

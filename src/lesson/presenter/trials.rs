@@ -1,6 +1,7 @@
 //! Reports failed trials, and opens one for the student to look at. Nothing here is recorded.
 
 use super::goals::sentence;
+use super::pane::paragraphs;
 use super::panel::{Action, Block, Panel, Tone, spans};
 use super::{LessonPresenter, command_alias};
 use crate::engine::{Duration, Time};
@@ -164,14 +165,14 @@ impl LessonPresenter {
         obstacles
     }
 
-    /// The task and what is left to do, for a reader who cannot see the pane.
+    /// The task, what is left to do and the opened hints, for a reader who cannot see the pane.
     pub(crate) fn task_text(&self, timeline: &Timeline, width: usize) -> String {
         let mut presenter = Self { width, live: false, ..self.clone() };
         let step = presenter.render_step(timeline);
         if self.is_incident() || self.guide.flow.phase() != Phase::Works {
             return step;
         }
-        format!("{step}\n{}", presenter.todo_list(timeline))
+        paragraphs([&step, &presenter.todo_list(timeline), &presenter.opened_hints_text(timeline)])
     }
 }
 

@@ -33,6 +33,7 @@ impl Lab {
 
     fn hints(&self, layout: &Layout) -> Vec<Hint> {
         let is_typing = self.focus == Focus::Prompt && !self.console.line.is_empty();
+        let page_hint = self.page_hint(layout);
         let mut hints = match (self.focus, &self.lesson) {
             _ if self.shows_slide() && self.is_on_detour() => Vec::new(),
             _ if self.shows_slide() => self.narration.hints(&self.keymap, &self.timeline, self.clock.running),
@@ -41,9 +42,10 @@ impl Lab {
                 self.views.hints(cx, &self.keymap, self.zoomed, self.speed() > 0)
             }
             _ if is_typing => self.console.hints(),
+            _ if page_hint.is_some() && (!self.timeline.is_past() || self.shows_help()) => Vec::from_iter(page_hint),
             _ if self.is_command_running() && !self.wants_line() => Vec::new(),
             _ if self.suspended.is_some() => vec![Hint::new("exit", t!(lesson_trial_key_exit))],
-            (_, Some(lesson)) if !lesson.presenter.is_incident() => lesson.hints(&self.timeline, layout.instruction),
+            (_, Some(lesson)) if !lesson.presenter.is_incident() => lesson.hints(&self.timeline),
             _ => self.console.hints(),
         };
         if self.timeline.is_interruptible(self.terminal) {

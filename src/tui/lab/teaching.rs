@@ -3,12 +3,14 @@
 
 mod poll;
 
-use super::Lab;
+use super::{Focus, Lab};
 use crate::engine::Duration;
-use crate::i18n::Text;
+use crate::i18n::{Text, t};
 use crate::lesson::{LessonPresenter, LessonText, PANEL_WIDTH, Phase};
 use crate::session::Timeline;
-use crate::tui::layout;
+use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
+use crate::tui::layout::{self, Layout};
+use crate::tui::pane::footer::Hint;
 use crate::tui::pane::lesson::LessonPane;
 use std::sync::Arc;
 
@@ -84,7 +86,9 @@ impl Lab {
     /// Removes and returns the lesson.
     pub fn take_lesson(&mut self) -> Option<LessonPresenter> {
         self.leave_trial();
-        self.lesson.take().map(|lesson| lesson.presenter)
+        let mut presenter = self.lesson.take()?.presenter;
+        presenter.use_pane(false);
+        Some(presenter)
     }
 
     /// Does what comes next in a presented lesson: turns the page, ends a command that follows output, passes a
@@ -126,17 +130,46 @@ impl Lab {
         copy.is_idle(self.terminal)
     }
 
-    /// Shows the next page of the lesson's text. Returns false on the last page.
-    fn turn_page(&mut self) -> bool {
+    /// Shows the next page of the output that covers the lesson, then the lesson, and then the next page of its text.
+    /// Returns false on the last of those.
+    pub(super) fn turn_page(&mut self) -> bool {
         if self.lesson().is_none_or(LessonPresenter::has_panel) {
             return false;
         }
-        if std::mem::take(&mut self.zoomed) {
-            // The text was hidden, so it has not been read yet.
-            return true;
+        let layout = self.layout(self.size).unwrap_or_default();
+        if !self.covers_lesson() {
+            return self.lesson.as_mut().is_some_and(|lesson| lesson.turn_page(layout.instruction));
         }
-        let area = self.layout(self.size).unwrap_or_default().instruction;
-        self.lesson.as_mut().is_some_and(|lesson| lesson.turn_page(area))
+        if self.has_more_output(&layout) {
+            let key = KeyEvent::new(KeyCode::PageDown, KeyModifiers::NONE);
+            self.console.key(self.console_context(), &key, layout.console.height);
+        } else {
+            self.zoomed = false;
+            self.console.close_pager();
+        }
+        true
+    }
+
+    fn covers_lesson(&self) -> bool {
+        self.zoomed || self.shows_help()
+    }
+
+    fn has_more_output(&self, layout: &Layout) -> bool {
+        self.focus == Focus::Prompt && self.console.has_rows_below(self.console_context(), layout.console.height)
+    }
+
+    /// What Enter does at an empty prompt, if it has more to show.
+    pub(super) fn page_hint(&self, layout: &Layout) -> Option<Hint> {
+        let lesson = self.lesson.as_ref()?;
+        let action = match self.covers_lesson() {
+            // A command that reads the terminal gets the key.
+            _ if self.wants_line() => return None,
+            true if self.has_more_output(layout) => t!(footer_more),
+            true => t!(lesson_key_uncover),
+            false if lesson.has_more(layout.instruction) => t!(footer_more),
+            false => return None,
+        };
+        Some(Hint::new("Enter", action))
     }
 
     /// Passes a line to the lesson. Returns whether it was consumed.

@@ -56,10 +56,11 @@ impl Lab {
         self.print_journal();
         // The help covers the lesson, which must not go on unseen.
         if self.shows_help() {
-            self.console.close_pager();
             if text.trim().is_empty() {
+                self.turn_page();
                 return TerminalAction::Nothing;
             }
+            self.console.close_pager();
         }
         if let Some(refusal) = self.timeline.refusal_of(self.terminal, text) {
             self.refuse(text, &refusal);

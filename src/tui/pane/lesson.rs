@@ -1,4 +1,4 @@
-//! The lesson pane: a lesson in progress, with the text that it shows and the audience's votes.
+//! The lesson pane: a lesson in progress, with the reply to the last line and the audience's votes.
 
 mod pages;
 mod progress;
@@ -45,9 +45,19 @@ pub(in crate::tui) enum Request {
     Say(String),
 }
 
+/// What the lesson has said to the last line.
+#[derive(Clone, Default)]
+struct Reply {
+    text: String,
+    /// The timeline's [fork count](Timeline::fork_count). A reply is not true of another history.
+    forks: usize,
+}
+
 #[derive(Clone)]
 pub(in crate::tui) struct LessonPane {
     pub presenter: LessonPresenter,
+    reply: Reply,
+    /// The reply and the lesson's state, as [`Self::render`] has last laid them out.
     pages: Pages,
     /// Time runs until this deadline, or until the step is done.
     wait_until: Option<Time>,
@@ -66,8 +76,11 @@ impl LessonPane {
     pub fn new(mut presenter: LessonPresenter, timeline: &Timeline) -> Self {
         presenter.resize(INITIAL_WIDTH);
         presenter.live();
-        Self {
-            pages: Pages::new(presenter.render_step(timeline)),
+        presenter.use_pane(true);
+        presenter.mark_presented(timeline);
+        let mut pane = Self {
+            reply: Reply::default(),
+            pages: Pages::default(),
             presenter,
             wait_until: None,
             wait_tried: timeline.present().done(),
@@ -75,55 +88,90 @@ impl LessonPane {
             polls: Vec::new(),
             is_on_detour: false,
             quit_requested: false,
-        }
+        };
+        pane.render(timeline);
+        pane
     }
 
     /// The whole text.
     pub fn text(&self) -> &str {
-        &self.pages.text
+        self.pages.text()
     }
 
-    fn show_step(&mut self, timeline: &Timeline) {
-        let text = self.presenter.render_step(timeline);
-        self.pages.set_text(text);
+    /// Shows a reply above the lesson's state, from the first page.
+    fn reply(&mut self, text: String, timeline: &Timeline) {
+        self.reply = Reply { text, forks: timeline.fork_count() };
+        self.pages.rewind();
+        self.render(timeline);
+    }
+
+    /// Lays out the text for the viewed time.
+    fn render(&mut self, timeline: &Timeline) {
+        if self.presenter.has_panel() {
+            // The panel is built when it is shown.
+            self.pages.set_text(String::new(), None);
+        } else if timeline.is_past() {
+            let (text, frame) = self.presenter.render_past_step(timeline);
+            if self.pages.text() != text {
+                self.pages.rewind();
+            }
+            self.pages.set_text(text, Some(frame));
+        } else {
+            if self.pages.shows_past() {
+                self.pages.rewind();
+            }
+            self.pages.set_text(self.presenter.pane_text(timeline, &self.remarks()), None);
+        }
+    }
+
+    /// What stands above the lesson's state: the votes on a completed step's questions, and the reply.
+    fn remarks(&self) -> String {
+        let mut text = String::new();
+        if self.presenter.guide.flow.phase() == Phase::Done {
+            for line in self.poll_lines() {
+                text += &line.line().render(self.presenter.locale());
+            }
+        }
+        text + &self.reply.text
     }
 
     pub fn translate(&mut self, text: Arc<LessonText>, locale: Locale, timeline: &Timeline) {
         self.presenter.translate(text, locale);
-        self.show_step(timeline);
+        self.reply(String::new(), timeline);
     }
 
     /// Returns to an earlier copy of this pane, whose timeline has been restored.
     pub fn return_to(&mut self, earlier: Self, timeline: &Timeline) {
         let later = std::mem::replace(self, earlier);
         if self.presenter.display_like(&later.presenter) {
-            self.show_step(timeline);
+            self.reply(String::new(), timeline);
         }
+        self.reply.forks = timeline.fork_count();
     }
 
     /// Sets what the last screen says about handing in. Returns whether the text has changed.
     pub fn set_submission(&mut self, text: Option<Text>, timeline: &Timeline) -> bool {
         let is_changed = self.presenter.set_submission(text) && !timeline.is_past();
         if is_changed {
-            self.show_step(timeline);
+            self.render(timeline);
         }
         is_changed
     }
 
-    /// Switches to the panel of a graphical front end, or back. With it, the text is only the last response.
+    /// Switches to the panel of a graphical front end, or back.
     pub fn use_panel(&mut self, on: bool, timeline: &Timeline) {
         self.presenter.use_panel(on);
-        self.show_step(timeline);
+        self.reply(String::new(), timeline);
     }
 
     pub fn panel(&self, timeline: &Timeline) -> Panel {
-        self.presenter.panel(timeline, &self.pages.text)
+        self.presenter.panel(timeline, &self.remarks())
     }
 
     /// Removes the panel's response, which the next line makes obsolete.
     pub fn clear_response(&mut self) {
         if self.presenter.has_panel() {
-            self.pages.set_text(String::new());
+            self.reply.text.clear();
         }
     }
 
@@ -166,14 +214,22 @@ impl LessonPane {
         Some(t!(lesson_confirm_quit).render(self.presenter.locale()))
     }
 
-    /// What to press at an empty prompt, if the pane has this area.
-    pub fn hints(&self, timeline: &Timeline, area: Rect) -> Vec<Hint> {
+    /// What to press at an empty prompt, once the last page is shown.
+    pub fn hints(&self, timeline: &Timeline) -> Vec<Hint> {
+        let mut hints = self.next_keys(timeline);
+        if self.pages.has_turned() && !timeline.is_past() {
+            hints.insert(hints.len().min(1), Hint::new("task", t!(lesson_key_first_page)));
+        }
+        hints
+    }
+
+    fn next_keys(&self, timeline: &Timeline) -> Vec<Hint> {
         match self.presenter.position().1 {
             _ if timeline.is_past() => vec![Hint::new("seek now", t!(ui_key_now))],
-            _ if self.pages.has_more(area) => vec![Hint::new("Enter", t!(footer_more))],
             _ if self.presenter.is_blocked() => vec![Hint::new("again", t!(footer_revert))],
             Phase::Intro | Phase::Ready | Phase::Done => vec![Hint::new("Enter", t!(footer_continue))],
             Phase::Asks(_) => vec![Hint::new("Enter", t!(footer_answer))],
+            Phase::Works if self.presenter.needs_restart(timeline) => vec![Hint::new("again", t!(screen_help_again))],
             // The student is meant to recall the commands, so Tab is not advertised.
             Phase::Works if self.presenter.is_faded() && self.presenter.offer(timeline).is_some() => {
                 vec![Hint::new("solution", t!(footer_commands))]
@@ -188,6 +244,11 @@ impl LessonPane {
 
     pub fn rows(&self) -> Rows {
         self.pages.rows()
+    }
+
+    /// Whether a pane with this area has another page.
+    pub fn has_more(&self, area: Rect) -> bool {
+        self.pages.has_more(area)
     }
 
     /// Shows the next page. Returns false on the last one.

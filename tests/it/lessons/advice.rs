@@ -85,7 +85,7 @@ fn a_corrected_update_is_objected_to_at_once_and_can_be_taken_back_later() {
 }
 
 /// The screen and the grade after a file of `tests/cases/classroom`.
-fn sitting(case: &str) -> (String, serde_json::Value) {
+pub fn sitting(case: &str) -> (String, serde_json::Value) {
     let sandbox = Sandbox::empty(&format!("advice-{case}"));
     let lines = std::fs::read_to_string(root().join(format!("tests/cases/classroom/{case}.txt"))).unwrap();
     let (lesson, _) = case.split_once('-').unwrap();
@@ -112,7 +112,10 @@ fn a_solution_that_cannot_work_costs_nothing_and_shows_no_answer() {
     let (screen, grade) = sitting("11-forgotten-flag");
     let (_, advice) = screen.rsplit_once("Still to do").unwrap();
     assert_eq!(advised_lines(advice), ["back"]);
-    assert!(!advice.contains("docker"), "{advice}");
+    let typed = std::fs::read_to_string(root().join("tests/cases/classroom/11-forgotten-flag.txt")).unwrap();
+    for quoted in advice.split('`').filter(|part| part.contains("docker")) {
+        assert!(typed.contains(quoted.trim_end_matches(" ...")), "not the student's own line: {advice}");
+    }
     assert_eq!(grade["steps"][9]["assisted"], false, "{grade}");
 }
 

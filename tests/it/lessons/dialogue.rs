@@ -50,7 +50,10 @@ fn each_explanation_follows_the_option_it_is_about() {
     presenter.resize(400);
     let [.., feedback] = ["a", "2", "", FIRST_STEPS[8]].map(|line| enter(&mut timeline, &mut presenter, line));
     let options = &presenter.words().predictions["the-number"].options;
-    let expected = format!("(incorrect): 4/6\n{}\n\n  Result: 8/6\n{}\n", options["four"].why, options["eight"].why);
+    let expected = format!(
+        "Result: 8/6\n{}\n\n  Your prediction (incorrect): 4/6\n{}\n",
+        options["eight"].why, options["four"].why
+    );
     assert!(feedback.contains(&expected), "{feedback}");
 }
 
@@ -87,8 +90,13 @@ fn the_pane_keeps_the_instructions_and_leaves_room_for_output() {
         assert!(rendered.contains(text), "{rendered}");
     }
     lab.enter("help");
-    // The help covers the pane until Enter closes it.
+    // The help covers the pane until Enter has turned its last page.
     assert!(screen(&mut lab).contains("  solution "));
+    for _ in 0..10 {
+        if screen(&mut lab).contains("Enter read on") {
+            lab.enter("");
+        }
+    }
     lab.enter("");
     assert!(screen(&mut lab).contains("hint gives a hint"));
     lab.enter("docker service ps web");
@@ -99,7 +107,7 @@ fn the_pane_keeps_the_instructions_and_leaves_room_for_output() {
 
 #[test]
 #[ignore = "slow"]
-fn a_long_challenge_opens_with_its_rules_and_rests_on_its_task() {
+fn a_long_challenge_opens_with_its_notice_and_rests_on_its_task() {
     let course = course();
     let (index, entry) = course.find("production-stack").unwrap();
     let (mut timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, None).unwrap();
@@ -111,10 +119,12 @@ fn a_long_challenge_opens_with_its_rules_and_rests_on_its_task() {
     lab.teach(presenter);
     lab.pass(Duration::from_millis(100));
     let first = screen(&mut lab);
-    assert!(first.contains("You must not") && first.contains("nano shop.yml"), "{first}");
+    assert!(first.contains("counts as assisted") && first.contains("nano shop.yml"), "{first}");
+    lab.enter("");
+    assert!(screen(&mut lab).contains("If any worker dies"));
     lab.enter("");
     let last = screen(&mut lab);
-    assert!(last.contains("If any worker dies") && last.contains("hint goal task"), "{last}");
+    assert!(last.contains("A good and a bad release") && last.contains("hint goal task"), "{last}");
 }
 
 #[test]

@@ -26,7 +26,9 @@ fn feedback_names_only_the_words_that_are_the_reason() {
     let feedback = student.types("docker run -d --name web nginx:1.25 -p 8010:80");
     assert!(feedback.contains("`-p` before `nginx:1.25`") && !feedback.contains("--publish"), "{feedback}");
     let feedback = student.types("docker run -d --name web -p 8010:80 nginx");
-    assert!(feedback.contains("`again`") && !feedback.contains("nginx:1.25"), "{feedback}");
+    // The first line has taken the container's name, and the second is not blamed for its image.
+    let (before, after) = feedback.split_once("`docker run -d --name web nginx:1.25 -p 8010:80`").expect(&feedback);
+    assert!(after.contains("`again`") && !before.contains("nginx:1.25") && !after.contains("nginx:1.25"), "{feedback}");
     student.types("again");
     let feedback = student.types("docker run -d --name web -p 80:8010 nginx");
     assert!(feedback.contains("`--publish 8010:80`") && !feedback.contains("nginx:1.25"), "{feedback}");

@@ -82,7 +82,7 @@ fn tab_follows_the_hosts_of_the_suggestions() {
 fn a_challenge_lists_only_what_is_left() {
     let output = play_case(1, "challenge", "");
     assert_mentions(&output, &["at least 2 tasks of `shop` running (now 0).", "more than one node"]);
-    assert!(!output.contains("does not work from this state"), "{output}");
+    assert!(!output.contains("no longer work"), "{output}");
 }
 
 #[test]

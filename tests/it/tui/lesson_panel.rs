@@ -133,7 +133,7 @@ fn the_button_of_a_hint_says_if_it_shows_the_answer_to_a_challenge() {
 #[test]
 fn each_students_buttons_choose_the_option_that_they_show() {
     for student in ["s1", "s2", "s3", "s4"] {
-        for (option, tones) in [("One", &["success", "success"][..]), ("Two", &["success", "failure", "info"])] {
+        for (option, tones) in [("One", &["success", "success"][..]), ("Two", &["success", "info", "failure"])] {
             let mut lab = lesson(Some(student));
             let task = predict(&mut lab, option);
             for line in all(all(&task, "commands")[0], "line") {

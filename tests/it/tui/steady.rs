@@ -67,7 +67,8 @@ fn help_gets_the_whole_screen_even_in_a_lesson() {
         ui.enter("docker service update --help");
         ui.watch(1);
         assert!(ui.screen().lines().nth(3).unwrap().contains("Prompt"), "{}", ui.screen());
-        ui.press("enter");
+        // In a lesson, Enter turns the pages first.
+        ui.press("end enter");
         assert_eq!(boxes(&ui.screen()), first);
     }
 }

@@ -1,4 +1,4 @@
-//! The text of the lesson pane: the instruction or the response to the last input, a page at a time.
+//! Draws the text of the lesson pane, a page at a time.
 
 use crate::i18n::t;
 use crate::lesson::{LessonPresenter, Phase};
@@ -10,28 +10,41 @@ use ratatui::layout::Rect;
 /// The most lines that the pane keeps whatever the other panes need.
 const MAX_KEPT_LINES: usize = 11;
 
-/// The text that a lesson shows.
+/// A text, and how far it has been read.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Pages {
-    pub text: String,
+    text: String,
     /// The first line that is shown.
     first: usize,
-    /// The text lists the unmet conditions, and is kept up to date.
-    pub shows_goal: bool,
     /// While viewing the past, the heading and footer of that time.
-    pub past_frame: Option<[String; 2]>,
+    past_frame: Option<[String; 2]>,
 }
 
 impl Pages {
-    pub fn new(text: String) -> Self {
-        Self { text, ..Self::default() }
+    pub fn text(&self) -> &str {
+        &self.text
     }
 
-    /// Replaces the text and scrolls to its start.
-    pub fn set_text(&mut self, text: String) {
+    pub fn shows_past(&self) -> bool {
+        self.past_frame.is_some()
+    }
+
+    /// Replaces the text. The page stays, unless lines have come or gone and so may have moved past it unread.
+    pub fn set_text(&mut self, text: String, past_frame: Option<[String; 2]>) {
+        if text.lines().count() != self.text.lines().count() {
+            self.rewind();
+        }
         self.text = text;
+        self.past_frame = past_frame;
+    }
+
+    pub fn has_turned(&self) -> bool {
+        self.first > 0
+    }
+
+    /// Returns to the first page.
+    pub fn rewind(&mut self) {
         self.first = 0;
-        self.shows_goal = false;
     }
 
     fn remaining(&self) -> Vec<&str> {
@@ -135,6 +148,11 @@ fn page_len(lines: &[&str], height: usize) -> usize {
         let item = after.starts_with("- ") || (indent(after) == 2 && !in_list(lines, *at));
         if before.trim().is_empty() || after.trim().is_empty() { 2 } else { u8::from(item) }
     };
+    // A list that begins on this page fills it.
+    let is_within_list = |at: &usize| lines[*at].starts_with("- ") && !lines[at - 1].ends_with(':');
+    if let Some(at) = (1..=height).rfind(|at| is_within_list(at) || break_quality(at) == 2).filter(is_within_list) {
+        return at;
+    }
     // Take the last of the best break points, but fill at least a quarter of the page.
     let candidates = height.div_ceil(4)..=height;
     candidates.max_by_key(|at| (break_quality(at), *at)).filter(|at| break_quality(at) > 0).unwrap_or(height).max(1)

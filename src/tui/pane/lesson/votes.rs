@@ -2,10 +2,9 @@
 
 use super::{LessonPane, Request, Response};
 use crate::i18n::{Text, t};
-use crate::lesson::{Phase, letter};
+use crate::lesson::{Phase, letter, option_index};
 use crate::session::Timeline;
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
-use crate::tui::keymap;
 
 /// The presenter's notes are shown in another terminal, which is taken to have 80 columns.
 const NOTE_WIDTH: usize = 78;
@@ -86,9 +85,9 @@ impl LessonPane {
             KeyCode::Char(digit @ '0'..='9') if !votes.is_empty() => {
                 votes.push(Vote::Digit(digit as usize - '0' as usize))
             }
-            KeyCode::Char(typed) => match (0..counts.len()).find(|index| keymap::latin(typed) == letter(*index)) {
-                Some(option) => votes.push(Vote::Option(option)),
-                None => return Response::Ignored,
+            KeyCode::Char(typed) => match option_index(&typed.to_string()) {
+                Some(option) if option < counts.len() => votes.push(Vote::Option(option)),
+                _ => return Response::Ignored,
             },
             KeyCode::Backspace => _ = votes.pop(),
             KeyCode::Enter | KeyCode::PageDown if counts.iter().any(|count| *count > 0) => {
@@ -149,7 +148,7 @@ impl LessonPane {
             return self.close_poll(timeline);
         }
         let text = self.presenter.skip_question(timeline);
-        self.pages.set_text(text);
+        self.reply(text, timeline);
     }
 
     /// The indexes of the current step's predictions whose answer is that of their vote, with the votes for each option.
