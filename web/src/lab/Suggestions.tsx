@@ -1,5 +1,6 @@
 // Three things to break, and the caption of the latest, beside the swarm that opens under traffic.
 
+import { useAnnouncement } from "../announcer";
 import { Sign } from "../diagram/glyphs";
 import { t } from "../messages";
 import { Command } from "../ui/Command";
@@ -25,6 +26,7 @@ export const Suggestion = ({ lab, kind, run, title = run }: Props) => (
 
 export function Suggestions({ lab }: { lab: Lab }) {
   const picture = lab.picture.value;
+  useAnnouncement(picture?.caption?.text ?? "");
   // A comparison needs the room, and offers a fault of its own.
   if (!picture?.suggestions.length || picture.comparison) return null;
   return (
