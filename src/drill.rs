@@ -13,6 +13,7 @@ mod cluster;
 mod completeness;
 mod credentials;
 mod data;
+mod dependants;
 mod diagnoses;
 mod experiment;
 mod extension;

@@ -13,13 +13,12 @@ use super::untested::{self, Reason, Untested};
 use super::{cause, diagnoses, proxies, traffic};
 use crate::engine::Duration;
 use crate::i18n::t;
-use crate::observe::{View, WorldView, needs};
+use crate::observe::{View, WorldView};
 use crate::session::Session;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::image::tag;
 use crate::swarm::proxy::Proxy;
 use crate::swarm::requests::programs::Url;
-use crate::swarm::world::World;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The stack must be stable throughout the second half of one of these periods.
@@ -138,7 +137,6 @@ impl Baseline {
             let service = Service {
                 forwards: !container.proxy_routes().is_empty() || container.runtime.database.is_some(),
                 needs: called_services(stack, service, container),
-                configured: configured_services(stack, service, session.world()),
                 port: ports::overlay_port(service, container),
                 speaks_http: container.contents.speaks_http(),
                 runs_server: container.program.own,
@@ -288,16 +286,6 @@ fn called_services(stack: &Stack, caller: &Service, container: &Container) -> BT
     let called =
         stack.services.iter().filter(|it| it.name != caller.name && hosts.iter().any(|host| it.is_called(host)));
     called.map(|service| service.name.clone()).collect()
-}
-
-/// The other services of the stack that a service's own variables ask for.
-fn configured_services(stack: &Stack, caller: &Service, world: &World) -> BTreeSet<String> {
-    let Some((_, leader)) = world.swarm_leader() else { return BTreeSet::new() };
-    let deployed = leader.state.services.values().filter(|own| **own.name() == *caller.spec.name);
-    let needs = deployed.flat_map(|own| needs::of(world, &leader.state, own));
-    let peers = needs.filter(|need| need.is_reachable && !need.is_unsure).filter_map(|need| need.peer);
-    let known = peers.filter_map(|peer| stack.services.iter().find(|it| *it.spec.name == **peer.name()));
-    known.map(|service| service.name.clone()).collect()
 }
 
 /// Whether a service that could run on a manager runs on a worker, which the real swarm may not have.

@@ -19,8 +19,6 @@ pub(super) struct Clients {
     pub has_proxy_labels: bool,
     /// The services whose settings name it.
     pub services: BTreeSet<String>,
-    /// Those that do so outside their variables, which many services may share.
-    pub declared: BTreeSet<String>,
 }
 
 /// The strings of a value, separated by spaces. The keys of a mapping are left out.
@@ -110,7 +108,6 @@ pub(super) fn of_project<'a>(
 ) -> BTreeMap<String, Clients> {
     let (mut clients, mut owners) = (BTreeMap::new(), BTreeMap::new());
     let mut texts: Vec<(&str, String)> = configs.map(|text| ("", text.clone())).collect();
-    let mut declarations = Vec::new();
     for (name, service) in &project.services {
         let mut own = routing(service);
         own.named.extend(service.get("expose").map(flatten).unwrap_or_default().split(' ').filter_map(port));
@@ -120,8 +117,6 @@ pub(super) fn of_project<'a>(
         owners.extend(names(stack, name, service).into_iter().map(|alias| (alias, name)));
 
         texts.extend(ADDRESS_KEYS.iter().filter_map(|key| Some((name.as_str(), flatten(service.get(*key)?)))));
-        let declaring = ADDRESS_KEYS.iter().filter(|key| **key != "environment");
-        declarations.extend(declaring.filter_map(|key| Some((name, flatten(service.get(*key)?)))));
         // DB_HOST and DB_PORT are one address.
         for (key, host) in pairs(service.get("environment")) {
             let port = key.strip_suffix("HOST").and_then(|prefix| service["environment"].get(format!("{prefix}PORT")));
@@ -136,11 +131,6 @@ pub(super) fn of_project<'a>(
                 server.services.insert((*client).to_owned());
                 server.named.extend(port.filter(|port| !server.named.contains(port)));
             }
-        }
-    }
-    for (client, text) in &declarations {
-        for server in addresses(text).filter_map(|(name, _)| owners.get(name)) {
-            clients.entry((*server).clone()).or_default().declared.insert((*client).clone());
         }
     }
     clients

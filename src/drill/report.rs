@@ -3,6 +3,7 @@
 mod assumptions;
 pub(super) mod bundle;
 mod caveats;
+mod conclusion;
 mod documents;
 mod github;
 mod grid;
@@ -21,7 +22,7 @@ use super::fix::advice::{self, Advice};
 use super::fix::verify::result_of;
 use super::measure::ServiceResult;
 use super::untested::{Reason, Untested};
-use super::{Drill, Experiment, Measurement, redact};
+use super::{Drill, Experiment, Measurement, dependants, redact};
 use crate::engine::Duration;
 use crate::observe::release::ReleaseState;
 use std::cmp::Reverse;
@@ -137,6 +138,8 @@ pub struct Report<'a> {
     /// The columns of the terminal. Without them, only the brief report wraps its findings.
     pub(crate) width: Option<usize>,
     drill: &'a Drill,
+    /// The services that are assumed to fail with each database.
+    dependants: BTreeMap<&'a str, BTreeSet<&'a str>>,
     results: results::Results,
     runs: usize,
     seeds: BTreeSet<u64>,
@@ -174,6 +177,7 @@ impl<'a> Report<'a> {
             is_patch_requested: false,
             width: None,
             drill,
+            dependants: dependants::of_databases(&drill.stack.services),
             results: results::Results::default(),
             runs: 0,
             seeds: BTreeSet::new(),
@@ -374,30 +378,6 @@ impl<'a> Report<'a> {
             counted(cluster.hosts.len() - managers, "worker"),
             counted(self.runs, "run"),
             counted(experiments.len(), "experiment"),
-        )
-    }
-
-    fn verdict(&self) -> String {
-        let (findings, ignored) = (self.findings(), self.ignored().len());
-        let errors = findings.iter().filter(|entry| entry.finding.is_error()).count();
-        let counts = match (errors, findings.len() - errors) {
-            (0, 0) if !self.passed() => "an untested route, which --strict does not allow".to_owned(),
-            (0, 0) => "no findings".to_owned(),
-            (errors, 0) => counted(errors, "error"),
-            (0, warnings) if self.strict => format!("{}, which --strict does not allow", counted(warnings, "warning")),
-            (0, warnings) if !self.passed() => {
-                let failing = findings.iter().filter(|entry| self.fails(entry)).count();
-                let which = if failing == warnings { "which".to_owned() } else { format!("{failing} of which") };
-                format!("{}, {which} --fail-on does not allow", counted(warnings, "warning"))
-            }
-            (0, warnings) => counted(warnings, "warning"),
-            (errors, warnings) => format!("{} and {}", counted(errors, "error"), counted(warnings, "warning")),
-        };
-        let ignored = if ignored == 0 { String::new() } else { format!(" ({ignored} ignored)") };
-        format!(
-            "{} with {counts}{ignored}.{}",
-            if self.passed() { "Passed" } else { "Failed" },
-            if self.drill.untested.is_empty() { "" } else { " Parts of the stack went untested." }
         )
     }
 

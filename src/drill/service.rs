@@ -3,7 +3,6 @@
 use super::clients::Clients;
 use super::data::{DataMount, last_name};
 use super::extension::Facts;
-use super::findings::is_taken_for_cache;
 use super::role::Role;
 use super::stand_in::Part;
 use super::traffic::Stream;
@@ -66,8 +65,6 @@ pub(super) struct Service {
     pub backends: BTreeSet<String>,
     /// The services that it calls for every request, such as its database.
     pub needs: BTreeSet<String>,
-    /// The services that its own variables name, on a network that it shares with them.
-    pub configured: BTreeSet<String>,
     /// Some of its requests fail even without a disruption.
     pub fails_from_start: bool,
     /// Its command starts a server, rather than being a script throughout.
@@ -107,19 +104,6 @@ impl Service {
         self.backends.contains(&other.name)
             || self.needs.contains(&other.name)
             || other.clients.services.contains(&self.name)
-    }
-
-    /// Whether a real copy of it may call this database, although the simulated one does not.
-    pub fn may_call_unseen(&self, store: &Self) -> bool {
-        let is_application = self.runs_server && !self.role.exclusive && self.backends.is_empty();
-        let is_database = store.role.exclusive && !is_taken_for_cache(store);
-        is_application && is_database && self.may_use(store) && !self.needs.contains(&store.name)
-    }
-
-    /// Whether it is also safe to assume that it cannot serve without that database.
-    pub fn is_taken_to_need(&self, store: &Self) -> bool {
-        self.may_call_unseen(store)
-            && (self.configured.contains(&store.name) || store.clients.declared.contains(&self.name))
     }
 
     pub fn is_traefik(&self) -> bool {

@@ -41,7 +41,6 @@ impl Report<'_> {
             self.guessed_cluster(),
             self.guessed_labels(),
             self.movable_host_ports(),
-            self.unsimulated_calls(),
             listing("Not checked: the passwords in the calls of", callers.map(|it| &it.name), ""),
             self.local_files(),
         ];
@@ -63,18 +62,6 @@ impl Report<'_> {
             notes.extend(listing(&lead, group.iter().map(|it| it.label()), &remedy));
         }
         notes
-    }
-
-    /// The code of an unknown application does not run, so it serves here while its database is down. These are the
-    /// calls that are too uncertain for the grid to assume.
-    fn unsimulated_calls(&self) -> Option<String> {
-        let services = &self.drill.stack.services;
-        let mut calls = Vec::new();
-        for caller in services {
-            let stores = services.iter().filter(|it| caller.may_call_unseen(it) && !caller.is_taken_to_need(it));
-            calls.extend(stores.map(|store| format!("{} to {}", caller.name, store.name)));
-        }
-        listing("Not simulated: calls from", calls, " A real caller may fail whenever its data store is down.")
     }
 
     /// The drill's requests pass a load balancer with health checks, which follows such a port.

@@ -15,6 +15,7 @@ const INVALID_INPUT: Rule = Rule {
     is_error: true,
     impact: Impact::Outage,
     summary: "The stack cannot be read, so it was not tested.",
+    clause: "the stack cannot be read",
     help: "Correct the file, or export the variables that it requires.",
 };
 

@@ -10,7 +10,7 @@ use crate::drill::service::Service;
 use crate::engine::Duration;
 use serde::Serialize;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// An outage up to this long is little more than the restart of a container.
 const BRIEF_OUTAGE: Duration = Duration::from_secs(10);
@@ -148,13 +148,11 @@ impl Report<'_> {
         own.flat_map(|(_, outcomes)| outcomes).filter(move |it| it.service == service || it.service.is_empty())
     }
 
-    /// The outages of the databases that a service is taken to need, as outcomes of that service.
+    /// The outages of the databases of which a service is a dependant, as outcomes of that service.
     fn assumed_outcomes(&self, service: &str, column: Column) -> Vec<Outcome> {
-        let services = &self.drill.stack.services;
-        let Some(caller) = services.iter().find(|it| it.name == service) else { return Vec::new() };
         let mut assumed = Vec::new();
-        for store in services.iter().filter(|store| caller.is_taken_to_need(store)) {
-            for outcome in self.outcomes(&store.name, column).filter(|it| it.service == store.name) {
+        for (store, _) in self.dependants.iter().filter(|(_, dependants)| dependants.contains(service)) {
+            for outcome in self.outcomes(store, column).filter(|it| it.service == *store) {
                 let effect = match outcome.effect {
                     Effect::Clients(Harm::Down(_) | Harm::StaysDown) => outcome.effect,
                     Effect::DoesNotStart => Effect::Clients(Harm::StaysDown),
@@ -162,7 +160,7 @@ impl Report<'_> {
                 };
                 assumed.push(Outcome {
                     effect,
-                    cause: Some(store.name.clone()),
+                    cause: Some((*store).to_owned()),
                     service: service.into(),
                     is_assumed: true,
                 });
@@ -297,12 +295,11 @@ impl Report<'_> {
         for (service, _) in rows {
             shown.extend(columns.iter().filter_map(|column| Some((self.availability(service, *column)?, *column))));
         }
-        let (assumed, measured): (Vec<&Outcome>, Vec<_>) = shown.iter().map(|(it, _)| it).partition(|it| it.is_assumed);
-        let causes = listed(measured.iter().filter_map(|outcome| outcome.cause.as_deref()));
+        let measured = shown.iter().map(|(outcome, _)| outcome).filter(|it| !it.is_assumed);
+        let causes = listed(measured.filter_map(|outcome| outcome.cause.as_deref()));
         let mut notes = Vec::from_iter(causes.map(|names| format!("{INDUCED} Due to {names}.")));
-        let callers = listed(assumed.iter().map(|outcome| outcome.service.as_str()));
-        if let Some((callers, stores)) = callers.zip(listed(assumed.iter().filter_map(|it| it.cause.as_deref()))) {
-            notes.push(format!("{INDUCED} Assumed, and not simulated: {callers} cannot serve without {stores}."));
+        if shown.iter().any(|(outcome, _)| outcome.is_assumed) {
+            notes.push(self.dependants_note());
         }
         let lines = Vec::from_iter(rows.iter().flat_map(|(_, cells)| cells).flat_map(|cell| &cell.lines));
         for (term, note) in [
@@ -334,6 +331,21 @@ impl Report<'_> {
         let ignored = self.ignored().into_iter().map(|(entry, _)| entry.finding.service.as_str());
         notes.extend(listed(ignored).map(|names| format!("Your file ignores findings of {names}.")));
         notes
+    }
+
+    /// Names every database that has dependants. Those with the same ones share a clause.
+    fn dependants_note(&self) -> String {
+        let mut stores_of: BTreeMap<&BTreeSet<&str>, Vec<&str>> = BTreeMap::new();
+        for (store, dependants) in &self.dependants {
+            stores_of.entry(dependants).or_default().push(store);
+        }
+        let mut clauses = Vec::new();
+        for (dependants, stores) in stores_of {
+            let names = listed(dependants.iter().copied()).unwrap_or_default();
+            let verb = if clauses.is_empty() { " cannot serve" } else { "" };
+            clauses.push(format!("{names}{verb} without {}", stores.join(" or ")));
+        }
+        format!("{INDUCED} Assumed, and not simulated: {}.", clauses.join(", nor "))
     }
 
     /// Sentences on what is wrong without any disruption.

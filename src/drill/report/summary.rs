@@ -1,8 +1,7 @@
-//! The last screen of a report: the grid, the verdict, and the next step.
+//! The last screen of a report: the grid, the conclusion, and the next step.
 
+use super::conclusion::MAX_STATED;
 use super::grid::{Grid, GridCell, GridTone, INDUCED};
-use super::results::Effect;
-use super::text::listed;
 use super::{Report, counted};
 use crate::drill::findings::Impact;
 use crate::report::ci::markdown;
@@ -90,10 +89,9 @@ fn markdown_cell(cell: &GridCell) -> String {
 }
 
 impl Report<'_> {
-    /// The grid and the verdict. Those of 12 services fit a screen of 24 lines.
+    /// The grid and the conclusion. Those of 12 services fit a screen of 24 lines.
     pub(super) fn summary_lines(&self, is_brief: bool) -> Vec<String> {
-        let closing =
-            self.wrapped([self.verdict()].into_iter().chain(self.meaning()).chain([self.next_step(is_brief)]));
+        let mut closing = self.wrapped([self.conclusion(MAX_STATED), self.next_step(is_brief)]);
         let mut grid = self.grid();
         if grid.columns.is_empty() {
             return closing;
@@ -110,54 +108,10 @@ impl Report<'_> {
         if !notes.is_empty() && rows.len() + notes.len() + closing.len() >= SCREEN_LINES {
             notes = self.wrapped([grid.notes.join(" ")]);
         }
+        if rows.len() + notes.len() + closing.len() >= SCREEN_LINES {
+            closing = self.wrapped([self.conclusion(1), self.next_step(is_brief)]);
+        }
         [rows, notes, vec![String::new()], closing].concat()
-    }
-
-    /// What happened to data in the experiments, as a clause.
-    fn harm_to_data(&self) -> Option<String> {
-        let lost = Vec::from_iter(self.results.suffering(Effect::DataLost));
-        let stranded = Vec::from_iter(self.results.suffering(Effect::DataLeftBehind));
-        let services = self.drill.stack.services.iter().filter(|service| stranded.contains(&service.name.as_str()));
-        let is_on_host_paths = lost.is_empty() && services.flat_map(|it| &it.data).all(|it| it.key.starts_with('/'));
-        let unless = if is_on_host_paths { ", unless it is on a network mount" } else { "" };
-        let losses = listed(lost.into_iter().chain(stranded)).map(|names| format!("{names} lost data{unless}"));
-        let overlaps = listed(self.results.suffering(Effect::DataOpenTwice));
-        let overlaps = overlaps.map(|names| format!("the data of {names} had two writers"));
-        losses.into_iter().chain(overlaps).reduce(|first, second| format!("{first}, and {second}"))
-    }
-
-    /// The data that only the choice of experiments or the placement has spared, as a clause.
-    fn risk_to_data(&self) -> Option<String> {
-        let measured = self.drill.stack.services.iter().filter(|it| self.rows.iter().any(|row| row.service == it.name));
-        let names = listed(measured.filter(|service| self.is_unpinned(service)).map(|service| service.name.as_str()))?;
-        Some(format!("a new task of {names} may start on a node without its data"))
-    }
-
-    /// What a pass says about the stack. `None` after a failure.
-    pub(super) fn meaning(&self) -> Option<String> {
-        if !self.passed() {
-            return None;
-        }
-        if let Some(harm) = self.harm_to_data().or_else(|| self.risk_to_data()) {
-            return Some(format!("Passed, although {harm}."));
-        }
-        let impacts: Vec<&str> = self.fail_on.iter().map(|impact| impact.name()).collect();
-        let excluded = match &impacts[..] {
-            _ if self.strict => "no finding".to_owned(),
-            [] => "no error".to_owned(),
-            _ => format!("no error and no {} finding", impacts.join(" or ")),
-        };
-        let allowed = match (self.max_outage, self.strict || self.fail_on.contains(&Impact::Data)) {
-            (Some(limit), true) => format!("outages of up to {limit}, and longer ones when the quorum is lost"),
-            (Some(limit), false) => {
-                format!("lost data, outages of up to {limit}, and longer ones when the quorum is lost")
-            }
-            (None, true) => "some outages".into(),
-            (None, false) => "outages and lost data".into(),
-        };
-        let example =
-            if impacts.is_empty() && !self.strict && self.max_outage.is_none() { " at deployment" } else { "" };
-        Some(format!("\"Passed\" means {excluded}{example}. It allows {allowed}."))
     }
 
     fn next_step(&self, is_brief: bool) -> String {

@@ -65,22 +65,26 @@ pub(super) fn listed<'a>(names: impl IntoIterator<Item = &'a str>) -> Option<Str
     Some(format!("{} and {last}", others.join(", ")))
 }
 
+/// What the findings of one rule mean, without a capital or a full stop.
+pub(super) fn clause(group: &[&Finding]) -> String {
+    let services = group.iter().map(|it| if it.service.is_empty() { "the stack" } else { it.service.as_str() });
+    group[0].rule().clause.replace("{}", &listed(services).unwrap_or_default())
+}
+
+/// The [`clause`] at the start of a sentence. The name of a service keeps its case.
+pub(super) fn opening_clause(group: &[&Finding]) -> String {
+    let mut text = clause(group);
+    if !group[0].rule().clause.starts_with("{}") {
+        text[..1].make_ascii_uppercase();
+    }
+    text
+}
+
 /// A sentence for each rule, with its services. `None` without findings.
 fn by_rule<'a>(findings: impl IntoIterator<Item = &'a Finding>) -> Option<String> {
     let mut rules: BTreeMap<_, Vec<&Finding>> = BTreeMap::new();
     findings.into_iter().for_each(|it| rules.entry(it.rank()).or_default().push(it));
-    let mut sentences = Vec::new();
-    for group in rules.values() {
-        let names = listed(group.iter().map(|it| it.service.as_str()))?;
-        sentences.push(match group[0].id {
-            "no-rollback" => format!("A bad release of {names} is not rolled back."),
-            "single-point-of-failure" => format!("One lost node interrupts {names}."),
-            "update-downtime" => format!("An update interrupts {names}."),
-            "failed-requests" => format!("Requests to {names} fail in an update."),
-            "rollback-downtime" => format!("A bad release interrupts {names} until it is rolled back."),
-            _ => format!("{} ({names}).", group[0].rule().summary.trim_end_matches('.')),
-        });
-    }
+    let sentences = Vec::from_iter(rules.values().map(|group| opening_clause(group) + "."));
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
@@ -333,9 +337,6 @@ impl Report<'_> {
         footer.extend(by_rule(folded.iter().map(|entry| &entry.finding)));
         if self.is_patch_requested {
             footer.extend(self.revealed_note());
-        }
-        if self.passed() && !ranked.is_empty() {
-            footer.push("--fail-on data,outage would fail this drill.".into());
         }
         footer.extend(self.untested_notes());
         let assumptions = counted(self.merged_assumptions().len(), "assumption");

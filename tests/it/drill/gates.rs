@@ -10,7 +10,7 @@ fn case(name: &str) -> String {
     std::fs::read_to_string(root().join("tests/cases/gates").join(name)).unwrap()
 }
 
-fn outline(drill: &Drill, only: &[&str], seed: u64) -> Value {
+pub(super) fn outline(drill: &Drill, only: &[&str], seed: u64) -> Value {
     let mut report = Report::new(drill);
     for experiment in drill.experiments.iter().filter(|it| only.iter().any(|start| it.name.starts_with(start))) {
         report.add(experiment, &experiment.run(seed), "");
@@ -66,7 +66,7 @@ fn a_limit_on_outages_fails_with_any_seeds_and_on_any_cluster() {
 }
 
 /// The first line of each cell in a service's row.
-fn row(outline: &Value, service: &str) -> Vec<String> {
+pub(super) fn row(outline: &Value, service: &str) -> Vec<String> {
     let row = outline["grid"]["rows"].as_array().unwrap().iter().find(|row| row[0] == service).unwrap();
     row[1].as_array().unwrap().iter().map(|cell| cell["lines"][0].as_str().unwrap().to_owned()).collect()
 }
@@ -81,7 +81,6 @@ fn a_caller_gets_the_outage_of_its_database_in_the_grid_and_nowhere_else() {
     assert_eq!(db[0], "waits for node");
     assert_eq!(api, Vec::from_iter(db.iter().map(|cell| format!("{cell}*"))));
     assert!(assumed["grid"]["notes"].to_string().contains("Assumed"), "{}", assumed["text"]);
-    assert!(!assumed["json"]["caveats"].to_string().contains("api to db"));
 
     let alone = outline(&prepare(&[("stack.yml", &stack.replace("postgres://db:5432/shop", "none"))]), &only, 1);
     assert!(row(&alone, "api").iter().all(|cell| !cell.contains('*')));
@@ -99,7 +98,7 @@ fn a_caller_gets_the_outage_of_its_database_in_the_grid_and_nowhere_else() {
 
 #[test]
 #[ignore = "slow"]
-fn shared_variables_are_no_need() {
+fn shared_variables_are_no_finding() {
     let stack = case("shared-env.yml");
     let shared = outline(&prepare(&[("stack.yml", &stack)]), &["update"], 1);
     assert!(!ids(&shared["json"]).iter().any(|id| id.ends_with("misconfigured")), "{}", shared["text"]);
@@ -110,7 +109,7 @@ fn shared_variables_are_no_need() {
     let stack = stack.replace("  cache:", second);
     let shared = outline(&prepare(&[("stack.yml", &stack)]), &["update"], 1);
     assert!(!ids(&shared["json"]).iter().any(|id| id.ends_with("misconfigured")), "{}", shared["text"]);
-    assert!(shared["json"]["caveats"].to_string().contains("site to db") && !row(&shared, "site")[0].ends_with('*'));
+    assert!(shared["grid"]["notes"].to_string().contains("site cannot serve without db"), "{}", shared["text"]);
 
     let own = stack
         .replace("environment: *settings, networks: [rows] }", "environment: [REDIS_HOST=cache], networks: [rows] }");

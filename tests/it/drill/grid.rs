@@ -1,5 +1,6 @@
 //! The grid has no cell that is green by luck or red without a reason, and nothing passes on a placeholder.
 
+use super::conclusion::conclusion;
 use super::{ids, prepare, report};
 use crate::support::sandbox::Sandbox;
 use crate::support::{compiled, root};
@@ -71,7 +72,7 @@ fn a_report_wraps_at_the_terminal_and_a_pass_admits_lost_data() {
         let text = sandbox.run_with_env(&arguments, &[("COLUMNS", &width.to_string())], "").stdout;
         let longest = text.lines().map(|line| line.chars().count()).max().unwrap();
         assert!((width - 19..=width).contains(&longest) && !text.contains("constraints:"), "{text}");
-        assert!(compiled("(?m)^Passed.* db .*data").is_match(&text), "{text}");
+        assert!(compiled("db .*data").is_match(&conclusion(&text)), "{text}");
     }
 }
 
@@ -104,7 +105,7 @@ fn a_pass_admits_data_that_only_luck_has_spared() {
     sandbox.write("a.yml", "services: { db: { image: 'mongo:7', volumes: ['rows:/data/db'] } }\nvolumes: { rows: {} }");
     for only in ["node-loss", "update", "quorum"] {
         let text = sandbox.ok(&format!("drill a.yml --managers 1 --workers 2 --only {only} --seeds 1..1"), "");
-        assert!(compiled("(?m)^Passed.* db .*data").is_match(&text), "{text}");
+        assert!(compiled("db .*data").is_match(&conclusion(&text)), "{text}");
     }
 }
 
@@ -127,7 +128,7 @@ fn a_pass_admits_two_writers() {
         "services: { db: { image: 'postgres:17', environment: [POSTGRES_PASSWORD=a], volumes: ['rows:/var/lib/postgresql/data'], deploy: { update_config: { order: start-first } } } }\nvolumes: { rows: {} }",
     );
     let text = sandbox.ok("drill a.yml --managers 1 --workers 0 --only update --seeds 1..1", "");
-    assert!(compiled("(?m)^Passed.* db .*two writers").is_match(&text), "{text}");
+    assert!(compiled("db .*two writers").is_match(&conclusion(&text)), "{text}");
 }
 
 #[test]

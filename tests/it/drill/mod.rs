@@ -1,7 +1,9 @@
 //! What a drill detects: lost data, failed requests, and which failures may be hidden by a stand-in.
 
 mod changes;
+mod conclusion;
 mod data;
+mod dependants;
 mod errors;
 mod facts;
 mod gates;

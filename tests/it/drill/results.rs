@@ -35,7 +35,8 @@ fn with_effect(report: &Value, kind: &str, effect: &str) -> Vec<String> {
 fn assert_results_fit_last_screen(text: &str) {
     let screen = Vec::from_iter(text.lines().skip_while(|line| !line.starts_with("WORST CASE")));
     assert!(screen.len() < 24 && screen.iter().all(|line| line.chars().count() <= 80), "{text}");
-    assert!(screen.iter().any(|line| line.starts_with(text.split('.').next().unwrap())), "{text}");
+    let (_, counts) = text.split('.').next().unwrap().split_once(" with ").unwrap();
+    assert!(screen.iter().any(|line| line.contains(counts)), "{text}");
 }
 
 #[test]
