@@ -15,6 +15,8 @@ use crate::swarm::daemon::image::{Catalogue, Contents, Hosts, ImageBehaviour, Im
 use std::collections::BTreeMap;
 use toml::de::DeValue;
 
+const EXITS_EXAMPLE: &str = "exits = { code = 1, after = \"3s\" }";
+
 /// The built-in image catalogue.
 ///
 /// ```
@@ -157,7 +159,7 @@ fn read_field(file: &File, table: &Table, key: &'static str, field: Field, clust
             *field = table.list_of_numbers(key, 1, 65_535)?.into_iter().map(|port| u16::try_from(port).ok()).collect();
         }
         Field::Hosts(field) => *field = named_hosts(file, table.list_of_texts(key), cluster),
-        Field::Exit(field) => *field = exit(table),
+        Field::Exit(field) => *field = exit(file, table),
         Field::Healthcheck(field) => *field = Some(healthcheck(file, table.table(key)?)),
         Field::Cpu(mut field) => {
             let text = match table.value(key)?.get_ref() {
@@ -180,14 +182,25 @@ fn code(number: Option<i64>) -> Option<i32> {
     number.and_then(|number| i32::try_from(number).ok())
 }
 
-/// Reads `exits = { code = 1, after = "3s" }`, or the equivalent keys `exit_code` and `crash_after`.
-fn exit(table: &Table) -> Option<ImageExit> {
+/// Reads `exits = 1`, `exits = { code = 1, after = "3s" }`, or the equivalent keys `exit_code` and `crash_after`.
+fn exit(file: &File, table: &Table) -> Option<ImageExit> {
     let (mut status, mut after) = (None, None);
-    if let Some(exits) = table.table("exits") {
+    let form = table.value("exits").map(|value| value.get_ref());
+    // The lab command `image` has this key, so it is a likely guess.
+    if table.has("after") && table.value("after").is_some() {
+        let problem = Problem::new(table.span_of("after"), "`after` belongs inside `exits`");
+        file.problem(problem.label("not a key of an image").help(format!("write {EXITS_EXAMPLE}")));
+    }
+    if let Some(DeValue::Integer(_)) = form {
+        status = table.number("exits", 0, 255);
+    } else if form.is_some_and(|value| !matches!(value, DeValue::Table(_))) {
+        let problem = Problem::new(table.span_of("exits"), "`exits` must be an exit code or a table");
+        file.problem(problem.label("invalid value").help(format!("write exits = 1, or {EXITS_EXAMPLE}")));
+    } else if let Some(exits) = table.table("exits") {
         status = exits.number("code", 0, 255);
         after = exits.duration("after");
         if status.is_none() && !exits.has("code") {
-            exits.missing("code", "exits = { code = 1, after = \"3s\" }");
+            exits.missing("code", EXITS_EXAMPLE);
         }
         exits.done();
     }
