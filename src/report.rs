@@ -2,6 +2,7 @@
 //!
 //! Output of simulated programs is always escaped before it reaches the terminal.
 
+mod cause;
 mod checks;
 pub mod ci;
 mod columns;

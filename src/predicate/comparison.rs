@@ -58,6 +58,15 @@ impl Comparator {
         }
     }
 
+    /// Whether the value meets the bound.
+    pub(crate) fn holds(self, operands: Operands) -> bool {
+        let margin = self.margin(operands);
+        match self {
+            Self::Equal | Self::AtMost | Self::AtLeast => margin >= 0.0,
+            Self::NotEqual | Self::Less | Self::Greater => margin > 0.0,
+        }
+    }
+
     /// Replaces `worst` if `seen` has a lower margin.
     pub(crate) fn keep_worst(self, worst: &mut Option<Operands>, seen: Operands) {
         if worst.is_none_or(|worst| self.margin(seen) < self.margin(worst)) {

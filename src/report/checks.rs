@@ -6,6 +6,7 @@
 mod table;
 
 use super::summary::{CheckResult, Summary};
+use crate::markup::junit::Status;
 use crate::predicate::{Comparator, Comparison, Operands};
 use crate::scenario::run::control::{Control, Detections};
 use crate::scenario::run::margins::{Margin, RequestCount};
@@ -58,8 +59,11 @@ impl Bounded {
 #[serde(rename_all = "snake_case")]
 enum Unit {
     Number,
-    /// An infinite value is a wait that never ended.
+    /// An infinite value is a duration that had not ended when the run did.
     Seconds,
+    /// The seconds until a condition held. An infinite value has missed the bound, after which it is not followed.
+    #[serde(rename = "seconds")]
+    Wait,
     Seeds,
 }
 
@@ -145,6 +149,12 @@ impl Summary {
         rows
     }
 
+    /// The seed with the worst value of the first check that has failed.
+    pub(super) fn worst_failing_seed(&self) -> Option<u64> {
+        let failed = self.check_rows().into_iter().find(|row| row.result.status == Status::Failure)?;
+        failed.values.first()?.seed
+    }
+
     fn run_check_row(&self, index: usize) -> CheckRow {
         let mut row = CheckRow::new(self.check(index));
         row.detects_outage = self.detections().and_then(|detections| detections.checks.get(index).copied());
@@ -177,7 +187,7 @@ impl Summary {
             Some(Worst {
                 term: Term::required("time to hold", Comparator::AtMost),
                 operands: Operands { value, bound: seconds(within) },
-                unit: Unit::Seconds,
+                unit: Unit::Wait,
                 seed: Some(trial.seed),
                 requests: margin.requests,
             })

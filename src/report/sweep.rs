@@ -18,7 +18,7 @@ const LISTED_SEEDS: usize = 20;
 /// Checks that the end of the text repeats.
 const LISTED_CHECKS: usize = 5;
 /// The columns of [`Summary::measure_rows`].
-pub(super) const MEASURE_COLUMNS: [&str; 9] = ["measure", "n", "never", "min", "p5", "median", "p95", "p99", "max"];
+pub(super) const MEASURE_COLUMNS: [&str; 9] = ["measure", "n", "missing", "min", "p5", "median", "p95", "p99", "max"];
 const PERCENTILES: [u32; 6] = [0, 5, 50, 95, 99, 100];
 /// The columns of [`Summary::fault_rows`].
 pub(super) const FAULT_COLUMNS: [&str; 3] = ["random fault", "fired", "seeds"];
@@ -86,7 +86,7 @@ impl Summary {
         out + &self.notes_text() + &warnings + &assumptions(&self.assumptions()) + &self.answer()
     }
 
-    /// The end of the report: the checks that did not pass, how to replay one, and the verdict.
+    /// The end of the report: the checks that did not pass, the cause and the replay of one, and the verdict.
     fn answer(&self) -> String {
         let mut unmet = self.checks();
         unmet.retain(|check| matches!(check.status, Status::Failure | Status::Error));
@@ -98,9 +98,7 @@ impl Summary {
         if unmet.len() > LISTED_CHECKS {
             out += &format!("- ... and {} more\n", unmet.len() - LISTED_CHECKS);
         }
-        if let Some(trial) = self.failing().chain(self.ending_in(Ending::Unknown)).next() {
-            out += &hanging_indent("Replay: ", &self.replay_command(trial.seed));
-        }
+        out += &self.cause_and_replay();
         let (verdict, explaining_seeds) = match self.status() {
             Status::Failure => ("FAILED", self.failing().count()),
             Status::Error => ("INCONCLUSIVE", self.ending_in(Ending::Unknown).count()),

@@ -227,7 +227,9 @@ pub(super) fn text(report: &Report, tones: Option<&[Tone]>, summary: Option<&Sum
         out.extend(directions(report.expectations.len() + report.outputs.len()));
     }
     out += synopsis;
-    out += &format!("\n{}\n", verdict(report, summary, painter));
+    out.push('\n');
+    out.extend(summary.map(Summary::cause_and_replay));
+    out += &format!("{}\n", verdict(report, summary, painter));
     out += &format!("fingerprint {}\n", report.fingerprint);
     out
 }

@@ -162,6 +162,9 @@ impl Warning {
     }
 
     pub(crate) fn help(&self) -> &'static str {
+        if self.kind == WarningKind::FailedStep && self.error.to_lowercase().contains("no such file or directory") {
+            return "a step sees only the files that the key `files` lists, as in files = { \"stack.yml\" = \"stack.yml\" }; if the failure is intended, expect it with an [[output]]";
+        }
         if self.kind == WarningKind::FailedStep && !self.faults.is_empty() {
             return "if the command may fail, handle that in the step with `||` or `until`";
         }

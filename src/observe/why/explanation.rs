@@ -126,6 +126,14 @@ impl Explanation {
         self.lines.into_iter().find_map(|line| if let Line::Note(text) = line { Some(text) } else { None })
     }
 
+    /// The first paragraph that states a cause.
+    pub(crate) fn cause(&self) -> Option<&Text> {
+        self.lines.iter().find_map(|line| match line {
+            Line::Note(text) if Fact::of(text).iter().any(|fact| !fact.cause_ids().is_empty()) => Some(text),
+            _ => None,
+        })
+    }
+
     pub(super) fn note(&mut self, text: Text) {
         self.lines.push(Line::Note(text));
     }
@@ -179,6 +187,14 @@ pub struct Fact {
 }
 
 impl Fact {
+    /// The ids of the causes that it states, the root last.
+    pub(crate) fn cause_ids(&self) -> Vec<&'static str> {
+        if self.kind.starts_with("cause_") {
+            return vec![self.kind];
+        }
+        self.parts.iter().flat_map(Self::cause_ids).collect()
+    }
+
     fn of(text: &Text) -> Vec<Self> {
         match text {
             Text::Message(id, values) => vec![Self {

@@ -28,7 +28,7 @@ struct Line<'a> {
 
 fn duration(seconds: f64) -> String {
     if seconds.is_infinite() {
-        return "never".into();
+        return "unfinished".into();
     }
     // A damaged shard can hold any number, and rounding it must not overflow.
     let nanos = ((seconds * 1e9).round() as i64).clamp(0, i64::MAX / 2);
@@ -44,11 +44,12 @@ impl Worst {
     fn value_text(&self) -> String {
         let Operands { value, bound } = self.operands;
         match self.unit {
+            Unit::Wait if value.is_infinite() => format!("> {}", duration(bound)),
             // Rounding must not hide on which side of the bound the value is.
-            Unit::Seconds if value.total_cmp(&bound).is_ne() && duration(value) == duration(bound) => {
+            Unit::Seconds | Unit::Wait if value.total_cmp(&bound).is_ne() && duration(value) == duration(bound) => {
                 format!("{value}s")
             }
-            Unit::Seconds => duration(value),
+            Unit::Seconds | Unit::Wait => duration(value),
             Unit::Seeds if value as u64 == 1 => "1 seed".into(),
             Unit::Seeds => format!("{value} seeds"),
             Unit::Number if number(value) == number(bound) => value.to_string(),
@@ -64,7 +65,7 @@ impl Worst {
 
     fn bound_text(&self) -> String {
         let bound = match self.unit {
-            Unit::Seconds => duration(self.operands.bound),
+            Unit::Seconds | Unit::Wait => duration(self.operands.bound),
             Unit::Number | Unit::Seeds => self.operands.bound.to_string(),
         };
         format!("{} {bound}", self.term.comparator.symbol())
@@ -99,7 +100,18 @@ fn cells(worst: Option<&Worst>, detects_outage: Option<bool>) -> [String; COLUMN
 }
 
 impl CheckRow {
+    /// A check can pass although an alternative misses its bound, or although a value is rounded onto it. Such a value
+    /// would read as a failure.
+    fn shown_values(&self) -> Vec<&Worst> {
+        let mut values = Vec::from_iter(&self.values);
+        if self.result.status == Status::Passed {
+            values.retain(|worst| !worst.term.is_alternative && worst.term.comparator.holds(worst.operands));
+        }
+        values
+    }
+
     fn lines(&self) -> Vec<Line<'_>> {
+        let values = self.shown_values();
         let mut label = self.result.name.clone();
         if self.held_at_once {
             label += " (held at once in every seed)";
@@ -109,15 +121,15 @@ impl CheckRow {
             label.extend(self.gaps.iter().map(|gap| format!(" ({gap})")));
         }
         if self.has_parts
-            && let [only] = &self.values[..]
+            && let [only] = &values[..]
         {
             label += &format!(" ({})", only.label());
         }
-        if self.values.len() <= 1 {
-            return vec![Line { check: Some(self), label, cells: cells(self.values.first(), self.detects_outage) }];
+        if values.len() <= 1 {
+            return vec![Line { check: Some(self), label, cells: cells(values.first().copied(), self.detects_outage) }];
         }
         let mut lines = vec![Line { check: Some(self), label, cells: cells(None, self.detects_outage) }];
-        for worst in &self.values {
+        for worst in values {
             lines.push(Line { check: None, label: worst.label(), cells: cells(Some(worst), None) });
         }
         lines

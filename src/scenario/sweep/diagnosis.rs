@@ -27,7 +27,7 @@ const SYMPTOMS: [&str; 3] = ["cause_converging", "cause_last_hop", "cause_task_n
 /// What `why` says if no rule applies.
 const NO_CAUSE: [&str; 2] = ["cause_last_change", "cause_nothing_found"];
 
-/// Fills in [`Finding::faults`] and [`Finding::why`] for the expectations and output checks that did not pass in
+/// Fills in [`Finding::faults`], [`Finding::why`] and [`Finding::cause`] for the expectations and output checks that did not pass in
 /// the run with this seed.
 pub(crate) fn diagnose(plan: &Plan, seed: u64, mut findings: Vec<&mut Finding>) {
     findings.retain(|finding| finding.check < plan.expectations.len() + plan.outputs.len());
@@ -40,6 +40,10 @@ pub(crate) fn diagnose(plan: &Plan, seed: u64, mut findings: Vec<&mut Finding>) 
             Some(expectation) => replay.explain(&expectation.condition, at),
             None => Diagnosis::new(replay.seek(at), &Focus { subjects: vec![Subject::Swarm], ..Focus::default() }, at),
         };
+        // What is wrong with the swarm need not be the reason that a step printed something else.
+        if finding.check < plan.expectations.len() {
+            finding.cause = diagnosis.summary;
+        }
         finding.why = diagnosis.text;
         finding.why_at = Some(diagnosis.at);
     }
@@ -50,6 +54,8 @@ pub(crate) fn diagnose(plan: &Plan, seed: u64, mut findings: Vec<&mut Finding>) 
 pub(crate) struct Diagnosis {
     at: Time,
     text: String,
+    /// The paragraph of the first answer that states the cause. Empty if `why` has found none.
+    summary: String,
     /// The ids of the messages that state the cause in the first answer. The last is the root.
     causes: Vec<&'static str>,
 }
@@ -60,6 +66,12 @@ impl Diagnosis {
         let moment = if at == failed_at { String::new() } else { format!(" (at {at})") };
         let answers = session.answer_focus(focus);
         let causes = answers.first().map(|(_, answer)| leading_causes(answer)).unwrap_or_default();
+        let mut summary = String::new();
+        if let Some(cause) = answers.first().and_then(|(_, answer)| answer.cause())
+            && !causes.iter().any(|id| NO_CAUSE.contains(id))
+        {
+            summary = cause.render(Locale::ENGLISH);
+        }
         let mut text = String::new();
         if !is_specific(&causes) || focus.asks_about(Aspect::Placement) {
             text.extend(focus.subjects.iter().map(|subject| containers_of(session, subject)));
@@ -68,7 +80,7 @@ impl Diagnosis {
             let question = format!("why {name}");
             text += &format!("{}{moment}:\n{}", question.trim_end(), indented(&answer));
         }
-        Self { at, text, causes }
+        Self { at, text, summary, causes }
     }
 
     /// The id of the cause, if `why` has found one.
@@ -89,11 +101,7 @@ fn is_specific(causes: &[&str]) -> bool {
 fn leading_causes(answer: &Explanation) -> Vec<&'static str> {
     let facts = answer.facts();
     let opening = facts.iter().take_while(|fact| fact.kind != "next");
-    opening.map(cause_ids).find(|ids| !ids.is_empty()).unwrap_or_default()
-}
-
-fn cause_ids(fact: &Fact) -> Vec<&'static str> {
-    if fact.kind.starts_with("cause_") { vec![fact.kind] } else { fact.parts.iter().flat_map(cause_ids).collect() }
+    opening.map(Fact::cause_ids).find(|ids| !ids.is_empty()).unwrap_or_default()
 }
 
 /// A run that starts again if it has to go back in time.

@@ -36,6 +36,8 @@ pub(crate) struct Finding {
     pub(crate) detail: Fault,
     /// The output of `why` for the objects in the condition. Empty unless a report shows this finding.
     pub(crate) why: String,
+    /// The cause that `why` states, if it has found one for an expectation.
+    pub(crate) cause: String,
     /// The moment that `why` describes.
     pub(crate) why_at: Option<Time>,
     /// The faults before it, with their times. Empty unless a report shows this finding.
@@ -49,7 +51,17 @@ const WARNING: usize = u32::MAX as usize;
 
 impl Finding {
     fn new(check: usize, failed: bool, inspect_at: Option<Time>, detail: Fault) -> Self {
-        Self { check, failed, inspect_at, detail, why: String::new(), why_at: None, faults: String::new(), line: None }
+        Self {
+            check,
+            failed,
+            inspect_at,
+            detail,
+            why: String::new(),
+            cause: String::new(),
+            why_at: None,
+            faults: String::new(),
+            line: None,
+        }
     }
 
     pub(crate) fn is_warning(&self) -> bool {
@@ -184,22 +196,23 @@ impl Trial {
 
     /// A compact, lossless encoding.
     pub fn encode(&self) -> Value {
-        let findings =
-            self.findings.iter().map(|Finding { check, failed, inspect_at, detail, why, why_at, faults, line }| {
-                let (at, inspect_at) = (detail.at.map(Time::nanos), inspect_at.map(Time::nanos));
-                json!([
-                    check,
-                    failed,
-                    detail.name,
-                    at,
-                    detail.explanation,
-                    inspect_at,
-                    why,
-                    line,
-                    faults,
-                    why_at.map(Time::nanos)
-                ])
-            });
+        let findings = self.findings.iter().map(|finding| {
+            let Finding { check, failed, inspect_at, detail, why, cause, why_at, faults, line } = finding;
+            let (at, inspect_at) = (detail.at.map(Time::nanos), inspect_at.map(Time::nanos));
+            json!([
+                check,
+                failed,
+                detail.name,
+                at,
+                detail.explanation,
+                inspect_at,
+                why,
+                line,
+                faults,
+                why_at.map(Time::nanos),
+                cause
+            ])
+        });
         let measured = self.measured.iter().map(|measured| match measured {
             Measured::Took { from, took } => json!([from.nanos(), took.as_nanos()]),
             Measured::NotReached { from } => json!([from.nanos()]),
@@ -221,6 +234,7 @@ impl Trial {
                 inspect_at: time(&value[5]),
                 detail,
                 why: text(&value[6]).unwrap_or_default(),
+                cause: text(&value[10]).unwrap_or_default(),
                 why_at: time(&value[9]),
                 faults: text(&value[8]).unwrap_or_default(),
                 line: value[7].as_u64().and_then(|line| line.try_into().ok()),

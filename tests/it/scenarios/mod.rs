@@ -9,6 +9,7 @@ mod false_passes;
 mod fast_paths;
 mod gates;
 mod incremental;
+mod last_screen;
 mod missed_releases;
 #[cfg(feature = "mutants")]
 mod mutants;
