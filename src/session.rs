@@ -4,82 +4,45 @@
 //! It is plain data, so a clone is a checkpoint, even in the middle of an attached `service create`. The model itself
 //! is in `swarm`. See docs/internals/architecture.md §4.
 
-mod autoscale;
-mod background;
-mod calls;
-pub(crate) mod changes;
 mod command_log;
-mod command_pattern;
-mod command_trace;
-mod complete;
-mod decision;
-mod diagnosis;
-pub(crate) mod directive;
-mod expansion;
-mod failures;
-pub(crate) mod file_error;
 mod files;
-pub(crate) mod folder;
-mod hint;
-pub mod history;
 mod host;
-mod imports;
 mod interpreter;
-pub(crate) mod keyboard;
-pub(crate) mod lesson_limits;
-mod lookup;
-pub(crate) mod mistakes;
-mod output;
-mod pace;
-#[cfg(feature = "native")]
-pub mod path;
-mod prompt;
-mod read_only;
-mod reboot;
 mod recording;
-mod repairs;
 mod replay;
-mod requests;
 pub(crate) mod rerun;
 mod restriction;
-mod reverted;
-mod sandbox;
-mod saves;
-pub mod scheduling;
-mod share;
 pub mod shell;
-mod suggestion;
 mod terminal;
 mod timeline;
 mod typing;
-pub(crate) mod undisturbed;
-mod user_terminal;
 mod verbs;
-mod waiting;
-mod writes;
 
 #[allow(deprecated)]
 pub use crate::compat::shell::is_reading;
 pub(crate) use crate::compat::wording::Wording;
 pub(crate) use crate::shell::Transcript;
-pub(crate) use background::TrafficSwitch;
 pub use command_log::CompletedCommand;
-pub(crate) use command_pattern::CommandPattern;
-pub(crate) use command_trace::StepCommands;
-pub use complete::Completions;
-pub(crate) use diagnosis::AssessmentCache;
-pub(crate) use directive::{Directive, Handover, Marker};
-pub(crate) use failures::{FailedCommand, Unavailable};
+pub(crate) use command_log::changes;
+pub(crate) use command_log::command_pattern::CommandPattern;
+pub(crate) use command_log::command_trace::StepCommands;
+pub(crate) use command_log::failures::{FailedCommand, Unavailable};
+pub(crate) use files::file_error;
+pub(crate) use files::folder;
+#[cfg(feature = "native")]
+pub use files::path;
+pub(crate) use files::reverted::HostFiles;
+pub(crate) use files::saves::Export;
+#[cfg(feature = "native")]
+pub(crate) use files::share::VAGRANT_FOLDER;
 pub(crate) use host::power::PROGRAMS as POWER_PROGRAMS;
+pub(crate) use host::reboot::REBOOT_OUTAGE;
 use interpreter::editor::EDITORS;
 pub use interpreter::editor::{EditRequest, FileCheck, MAX_EDIT_BYTES};
 pub(crate) use interpreter::host_programs;
-pub use pace::Pace;
-pub use prompt::{Prompt, greeting, localized_greeting};
-pub use read_only::{is_immediate, is_known_line, is_read_only_line};
-pub(crate) use read_only::{is_read_only_program, lets_time_pass};
-pub(crate) use reboot::REBOOT_OUTAGE;
 pub(crate) use recording::LabRecording;
+pub(crate) use recording::directive;
+pub(crate) use recording::directive::{Directive, Handover, Marker};
 #[cfg(feature = "native")]
 pub(crate) use recording::experiment::MAX_EMBEDDED_BYTES;
 pub(crate) use recording::experiment::{ExperimentSetup, ScenarioRun, ScenarioSource, Sides};
@@ -89,15 +52,24 @@ pub use recording::{
 pub(crate) use replay::Observed;
 pub(crate) use replay::pacer::Pacer;
 pub use replay::{ReplayError, Replayed};
-pub(crate) use reverted::HostFiles;
-pub(crate) use saves::Export;
-#[cfg(feature = "native")]
-pub(crate) use share::VAGRANT_FOLDER;
-pub(crate) use suggestion::command_words;
+pub(crate) use rerun::undisturbed;
+pub(crate) use restriction::lesson_limits;
 pub(crate) use terminal::PreparedLine;
 pub(crate) use terminal::notice;
+pub use terminal::pace::Pace;
 pub use terminal::{Chunk, Terminal, TerminalId};
 pub use timeline::{Branch, EditorNotice, EnterOutcome, ForkOutcome, JournalItem, Timeline, TravelError};
+pub use typing::complete::Completions;
+pub use typing::history;
+pub(crate) use typing::keyboard;
+pub(crate) use typing::mistakes;
+pub use typing::prompt::{Prompt, greeting, localized_greeting};
+pub use typing::read_only::{is_immediate, is_known_line, is_read_only_line};
+pub(crate) use typing::read_only::{is_read_only_program, lets_time_pass};
+pub(crate) use typing::suggestion::command_words;
+pub(crate) use verbs::background::TrafficSwitch;
+pub(crate) use verbs::diagnosis::AssessmentCache;
+pub use verbs::scheduling;
 
 #[doc(hidden)]
 pub use self::{
@@ -120,7 +92,7 @@ use terminal::Process;
 pub struct Session {
     world: World,
     terminals: Vec<Terminal>,
-    user_terminals: user_terminal::UserTerminals,
+    user_terminals: terminal::user_terminal::UserTerminals,
     /// Terminals that are not at their prompt, in ascending order.
     busy: Vec<TerminalId>,
     /// The terminal that started each client.
@@ -131,7 +103,7 @@ pub struct Session {
     marks: Arc<Vec<Mark>>,
     /// Up to date only in the present of a timeline, since a replay does not rebuild it.
     experiment_setup: Arc<ExperimentSetup>,
-    saves: Vec<saves::Save>,
+    saves: Vec<files::saves::Save>,
     /// A recent checkpoint, from which `why` replays instead of from the start.
     nearby_checkpoint: Option<Arc<Session>>,
     /// The log of finished commands.
@@ -163,10 +135,10 @@ pub struct Session {
     restriction: Option<restriction::Restriction>,
     lesson_limits: lesson_limits::LessonLimits,
     /// The loads in the background, oldest first.
-    jobs: Vec<background::Job>,
-    writes: writes::Writes,
-    shared: share::SharedFolders,
-    imports: imports::Imports,
+    jobs: Vec<verbs::background::Job>,
+    writes: timeline::writes::Writes,
+    shared: files::share::SharedFolders,
+    imports: files::imports::Imports,
     /// Whether a recording or a lesson has supplied an input, and may thus have defined scripts, functions or aliases.
     has_foreign_inputs: bool,
     /// Whether [`Marker::EarlierLinks`], [`Marker::EarlierFaults`] or [`Marker::EarlierPulls`] is in force.
@@ -243,9 +215,9 @@ impl Session {
             restriction: None,
             lesson_limits: lesson_limits::LessonLimits::default(),
             jobs: Vec::new(),
-            writes: writes::Writes::default(),
-            shared: share::SharedFolders::default(),
-            imports: imports::Imports::default(),
+            writes: timeline::writes::Writes::default(),
+            shared: files::share::SharedFolders::default(),
+            imports: files::imports::Imports::default(),
             has_foreign_inputs: false,
             replays_earlier_links: false,
             replays_earlier_faults: false,

@@ -2,13 +2,18 @@
 //!
 //! It belongs to the session rather than the world, and is rolled back when an input is undone.
 
-use super::command_pattern::Context;
+pub(crate) mod changes;
+pub(super) mod command_pattern;
+pub(super) mod command_trace;
+pub(super) mod failures;
+
 use super::{Entry, Input, Session, TerminalId, Wording};
 use crate::docker;
 use crate::engine::Time;
 use crate::i18n::{Locale, Text};
 use crate::net::HostId;
 use crate::shell::{Transcript, lossy};
+use command_pattern::Context;
 use std::sync::Arc;
 
 /// Maximum number of commands in the log. Beyond it, the older half is dropped.

@@ -1,10 +1,19 @@
 //! A terminal's access to the files on the hosts' simulated disks.
 
-use super::folder::kinds::is_stand_in;
-use super::folder::pack::{Member, pack};
+pub(crate) mod file_error;
+pub(crate) mod folder;
+pub(super) mod imports;
+#[cfg(feature = "native")]
+pub mod path;
+pub(super) mod reverted;
+pub(super) mod saves;
+pub(super) mod share;
+
 use super::{FileRequest, Session, TerminalId};
 use crate::net::HostId;
 use crate::swarm::daemon::tree::{self, Change};
+use folder::kinds::is_stand_in;
+use folder::pack::{Member, pack};
 use std::sync::Arc;
 
 /// The user and group ID of the lab's user on every host.

@@ -1,18 +1,20 @@
 //! Connects the shell of each terminal to the world: carries out its effects and runs the host's programs.
 
+pub(super) mod calls;
 mod dial;
 pub(super) mod editor;
 mod process;
 mod system;
+mod waiting;
 mod watch;
 
 pub(super) use system::{USER, host_system, login};
 
-use super::expansion;
-use super::hint::not_simulated_hint;
 use super::host::{self, Context};
 use super::shell::{NETWORK_CLIENTS, join_lines};
 use super::terminal::Process;
+use super::typing::hint::not_simulated_hint;
+use super::verbs::expansion;
 use super::{Session, TerminalId};
 use crate::engine::{Duration, work};
 use crate::i18n::t;

@@ -3,6 +3,7 @@
 //! [`replay`](super::replay) rebuilds every event from it, and [`file`] defines its format. See
 //! docs/internals/architecture.md §1.
 
+pub(crate) mod directive;
 pub(crate) mod experiment;
 mod file;
 mod lab;

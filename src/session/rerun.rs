@@ -3,8 +3,10 @@
 mod faults;
 mod pasted;
 mod repetition;
+mod sandbox;
 mod settings;
 mod terminals;
+pub(crate) mod undisturbed;
 mod user_inputs;
 
 pub(crate) use repetition::{Deviation, DeviationKind, Repetition};

@@ -5,6 +5,8 @@
 //! terminal, and [`Directive::Submit`] at that terminal ends it. They are inputs, so a replay refuses the same commands.
 //! Front ends must not draw the world while [`Timeline::is_restricted`] holds.
 
+pub(crate) mod lesson_limits;
+
 use super::shell::verb::{LabCommand, Verb, parse_command};
 use super::{Directive, Input, Recording, Session, TerminalId, Timeline};
 use crate::i18n::{Text, t};

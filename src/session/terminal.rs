@@ -1,7 +1,10 @@
 //! The state of one terminal: its host, running command and output. The `interpreter` module drives its shell.
 
+pub(super) mod output;
+pub(super) mod pace;
+pub(super) mod user_terminal;
+
 use super::interpreter::login;
-use super::output::Output;
 use super::shell::LocatedError;
 use crate::docker::{Client, PreparedCommand, PromptKind};
 use crate::engine::{EventId, Time};
@@ -18,6 +21,7 @@ use crate::swarm::requests::client::JournalEntry;
 use crate::swarm::rules::Rules;
 use crate::swarm::world::ClientEvent;
 use crate::swarm::world::event::ClientId;
+use output::Output;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -95,7 +99,7 @@ pub struct Terminal {
     pub(super) rng_counter: u64,
     /// The number of `ssh` sessions that were open at the last prompt.
     pub(super) ssh_depth: usize,
-    pub(super) call: Option<super::calls::OpenCall>,
+    pub(super) call: Option<super::interpreter::calls::OpenCall>,
     /// A running or queued line came from a recording or a lesson.
     untrusted: bool,
     /// The next line comes from a recording or a lesson.

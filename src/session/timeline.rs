@@ -12,13 +12,14 @@ mod journal;
 mod resume;
 mod travel;
 mod undo;
+pub(super) mod writes;
 
 pub use editing::EditorNotice;
 pub use journal::JournalItem;
 
-use super::read_only::may_run_in_past;
 use super::replay::{Observed, Script};
 use super::shell::{LabCommand, ShellError, Verb, lab_command, parse_script};
+use super::typing::read_only::may_run_in_past;
 use super::{
     ExperimentSetup, Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Sides, Stop, Terminal,
     TerminalId,

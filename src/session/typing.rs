@@ -1,5 +1,14 @@
 //! Records typed lines, applies the notes and markers among them, and passes them to a terminal.
 
+pub(super) mod complete;
+pub(super) mod hint;
+pub mod history;
+pub(crate) mod keyboard;
+pub(crate) mod mistakes;
+pub(super) mod prompt;
+pub(super) mod read_only;
+pub(super) mod suggestion;
+
 use super::shell::{self, ShellError};
 use super::{Directive, Handover, Input, Marker, PreparedLine, Session, TerminalId, Wording};
 use crate::swarm::rules::Rules;

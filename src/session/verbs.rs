@@ -1,9 +1,18 @@
 //! Executes lab commands against the world.
 
-use super::file_error::file_error;
+mod autoscale;
+pub(super) mod background;
+mod decision;
+pub(super) mod diagnosis;
+pub(super) mod expansion;
+mod repairs;
+mod requests;
+pub mod scheduling;
+
+use super::files::file_error::file_error;
+use super::files::saves::Save;
 use super::host::{Context, ssh};
 use super::interpreter::{POLL, POLL_EVERY};
-use super::saves::Save;
 use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, RegistryState, help_text};
 use super::shell::verb::{LabCommand, RequestOptions, Verb, parse_command, parse_with_one_name};
 use super::terminal::Process;

@@ -1,10 +1,10 @@
 //! What a host's program may use of the session.
 
 use super::firewall::Firewall;
+use super::lookup::Destination;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::session::interpreter::host_system;
-use crate::session::lookup::Destination;
 use crate::session::{Session, Terminal, TerminalId};
 use crate::shell::{Environment, System};
 use crate::swarm::rules::Rules;

@@ -6,11 +6,11 @@
 //! Source: ssh(1) of OpenSSH 9.
 
 use super::Context;
+use super::lookup::Destination;
 use crate::docker::DOCKER_HOST;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::session::interpreter::USER;
-use crate::session::lookup::Destination;
 use crate::session::shell::verb::LEADER;
 use crate::session::terminal::notice;
 use crate::shell::Exec;

@@ -3,8 +3,8 @@
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::session::files::USER_ID;
-use crate::session::hint::not_simulated_hint;
 use crate::session::host::{reads_key, selected_machine, system_file};
+use crate::session::typing::hint::not_simulated_hint;
 use crate::session::{HOME, Session, TerminalId, host_programs};
 use crate::shell::{self, Account, Environment, Lookup, Metadata, NOT_FOUND, System, Transcript};
 use crate::swarm::api::time;

@@ -1,5 +1,5 @@
 //! The TOML file format of recordings. Formats 1 and 2 differ only in the keys of `[[image]]`. Format 3 adds
-//! [packed folders](crate::session::folder::pack) with withheld files. Format 4 adds removed files, and two comments
+//! [packed folders](crate::session::files::folder::pack) with withheld files. Format 4 adds removed files, and two comments
 //! that earlier releases would skip: a [`Handover`] and [`Marker::SettingsRequired`]. Format 5 adds the tables
 //! `[scenario]` and `[sides]`.
 //!
@@ -14,7 +14,7 @@ use super::experiment::ExperimentSetup;
 use super::{Entry, Input, LabRecording, Mark, Moment, Recording};
 use crate::engine::{Duration, Seed, Time, limits};
 use crate::net::HostId;
-use crate::session::folder::pack::{has_removals, unpack};
+use crate::session::files::folder::pack::{has_removals, unpack};
 use crate::session::{Handover, Marker, TerminalId};
 use crate::swarm::world::{HostSpec, WorldConfig};
 use base64::prelude::{BASE64_STANDARD, Engine};

@@ -6,7 +6,7 @@
 use super::ReplayError;
 use super::versions::Versions;
 use crate::engine::{Duration, Time};
-use crate::session::directive::{Directive, Handover, Marker};
+use crate::session::recording::directive::{Directive, Handover, Marker};
 use crate::session::{Entry, Input, Recording, Session, Stop};
 use crate::swarm::rules::Rules;
 use crate::swarm::world::World;

@@ -4,8 +4,8 @@ use super::pasted::Pasted;
 use super::{Script, Settings};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
-use crate::session::read_only::{is_query_line, is_read_only_program};
 use crate::session::shell::NETWORK_CLIENTS;
+use crate::session::typing::read_only::{is_query_line, is_read_only_program};
 use crate::session::{
     CompletedCommand, Input, Marker, Recording, Session, Terminal, TerminalId, is_read_only_line, lets_time_pass,
 };

@@ -52,8 +52,15 @@ const LONG_FILES: &[(&str, &str)] = &[];
 const MAX_LINES: usize = 600;
 
 /// The files that may use the operating system.
-const IO_FILES: &[&str] =
-    &["args.rs", "command.rs", "command/", "session/path.rs", "session/path/", "store/disk.rs", "tui/terminal.rs"];
+const IO_FILES: &[&str] = &[
+    "args.rs",
+    "command.rs",
+    "command/",
+    "session/files/path.rs",
+    "session/files/path/",
+    "store/disk.rs",
+    "tui/terminal.rs",
+];
 
 struct Source {
     /// Path relative to `src/`.

@@ -2,7 +2,7 @@
 
 use super::{Duration, LocatedError, ParseResult, Reader, Span, either, nearest, unquoted};
 use crate::i18n::{Text, t};
-use crate::session::scheduling::{
+use crate::session::verbs::scheduling::{
     POLICIES, blocking_order, check_name, check_order_name, custom, custom_order, named_order, unknown_order,
 };
 use crate::swarm::rebalancer::Rebalancing;

@@ -1,0 +1,129 @@
+//! Terminal output in its three renderings.
+//!
+//! Pipes, files and checks see English, so a run never depends on the locale. The locale applies only when output is taken
+//! for display. The checks of older scenarios and lessons also see the same messages in earlier [wordings](Wording).
+
+use super::{Process, notice};
+use crate::i18n::{Locale, Text, t};
+use crate::session::{Chunk, Input, Session, TerminalId, Wording};
+use crate::session::{Directive, Marker};
+use std::sync::Arc;
+
+/// A piece of terminal output.
+#[derive(Clone, Debug)]
+pub(crate) struct Output {
+    /// The English rendering.
+    pub chunk: Chunk,
+    /// The message it was rendered from, if the lab wrote it.
+    pub message: Option<Arc<Text>>,
+}
+
+impl Output {
+    pub(in crate::session) fn render(self, locale: Locale) -> Chunk {
+        match self.message {
+            Some(message) if locale != Locale::ENGLISH => Chunk { text: message.render(locale), ..self.chunk },
+            _ => self.chunk,
+        }
+    }
+}
+
+impl Session {
+    pub(crate) fn wording(&self) -> Wording {
+        self.wording
+    }
+
+    pub(crate) fn set_wording(&mut self, wording: Wording) {
+        self.wording = wording;
+    }
+
+    /// Whether a filter in this terminal has matched only an earlier wording.
+    pub(crate) fn matched_earlier_wording(&self, id: TerminalId) -> bool {
+        self.reworded.contains(&id)
+    }
+
+    /// Whether the running line may use the result of a filter that succeeds only on an earlier wording.
+    ///
+    /// The lines of older files may, so that they take the same branch as in their release. Any other line gets
+    /// [`Marker::CurrentWording`] appended to its recorded text, so that a replay refuses too.
+    pub(in crate::session) fn accept_earlier_wording(&mut self, id: TerminalId) -> bool {
+        let is_stored = self.terminals[id.0].runs_stored_line();
+        let Some((index, text)) = self.running_input(id) else { return false };
+        if Marker::CurrentWording.is_in(text) {
+            return false;
+        }
+        if is_stored && self.wording == Wording::Any {
+            self.reworded.insert(id);
+            return true;
+        }
+        // A lesson's recording already says so, and the text of its faults must not change.
+        if !self.inputs.iter().any(|entry| Directive::of(&entry.input) == Some(Directive::CurrentWording)) {
+            let text = Marker::CurrentWording.append_to(text);
+            Arc::make_mut(&mut self.inputs)[index].input = Input::Typed { terminal: id, text };
+        }
+        false
+    }
+
+    /// The index and text of the recorded input that a terminal is running.
+    pub(in crate::session) fn running_input(&self, id: TerminalId) -> Option<(usize, &str)> {
+        let mut scripts = self.inputs.iter().enumerate().rev().filter_map(|(index, entry)| match &entry.input {
+            Input::Typed { terminal, text } if *terminal == id => Some((index, text.as_str())),
+            _ => None,
+        });
+        // Lines that were typed ahead come after the running one.
+        scripts.nth(self.terminals[id.0].inputs.len().saturating_sub(1))
+    }
+
+    /// Sets the language of displayed output. Pipes, files, checks and recordings are not affected.
+    pub fn set_locale(&mut self, locale: Locale) {
+        self.locale = locale;
+    }
+
+    /// The language of displayed output.
+    pub fn locale(&self) -> Locale {
+        self.locale
+    }
+
+    /// Takes what a terminal has printed since the last call, in the session's locale.
+    pub fn take_output(&mut self, id: TerminalId) -> Vec<Chunk> {
+        let chunks = self.take_messages(id).into_iter().map(|output| output.render(self.locale));
+        chunks.filter(|chunk| !chunk.text.is_empty()).collect()
+    }
+
+    /// Moves the model assumptions of the terminal's docker client, and the ports that its stack exposes, to the world.
+    pub(in crate::session) fn take_client_assumptions(&mut self, id: TerminalId) {
+        if let Some(Process::Docker { machine, .. }) = self.terminals[id.0].process.as_mut() {
+            machine.assumptions.drain(..).for_each(|message| self.world.env.assume(message));
+            for exposed in machine.exposed.drain(..) {
+                self.world.env.catalogue.set_stack_ports(&exposed.service, &exposed.image, exposed.ports);
+            }
+        }
+    }
+
+    /// Takes a terminal's output for display, with a notice for each new assumption and each private file that was read.
+    pub(crate) fn take_with_notices(&mut self, id: TerminalId) -> Vec<Output> {
+        let mut outputs = self.take_messages(id);
+        let terminal = &self.terminals[id.0];
+        // Progress bars redraw the last lines, and would overwrite a notice.
+        if terminal.docker_client().is_some() && !terminal.follows() && terminal.asks().is_none() {
+            return outputs;
+        }
+        let assumptions = &self.world.env.assumptions;
+        let announced = std::mem::replace(&mut self.announced[id.0], assumptions.len());
+        let notes = self.world.env.notes_from(announced).into_iter();
+        let mut messages: Vec<Text> = notes.map(|message| t!(assume_notice, message)).collect();
+        messages.extend(self.take_import_notices());
+        let notices = messages.into_iter().map(|message| {
+            let message = notice(message);
+            Output { chunk: Chunk { stderr: true, text: message.to_string() }, message: Some(message.into()) }
+        });
+        // An unfinished line, such as a prompt, stays last.
+        let at = outputs.iter().rposition(|output| output.chunk.text.ends_with('\n')).map_or(0, |last| last + 1);
+        outputs.splice(at..at, notices);
+        outputs
+    }
+
+    /// Takes a terminal's output with its messages. A chunk is empty if only its legacy rendering has text.
+    pub(crate) fn take_messages(&mut self, id: TerminalId) -> Vec<Output> {
+        std::mem::take(&mut self.terminals[id.0].output)
+    }
+}
