@@ -23,7 +23,7 @@ fn main() {
     let (_, english) = read_locale(Path::new("locales/en"));
     let mut code = String::new();
     let mut locales = Vec::new();
-    for folder in entries(Path::new("locales")).iter().filter(|path| path.is_dir()) {
+    for folder in &catalogue_folders() {
         let (source, signatures) = read_locale(folder);
         for (id, Signature { arguments, .. }) in &signatures {
             let Some(known) = english.get(id) else {
@@ -61,6 +61,15 @@ fn main() {
     code += "}\n";
     let out = PathBuf::from(std::env::var_os("OUT_DIR").expect("cargo sets OUT_DIR"));
     std::fs::write(out.join("messages.rs"), code).expect("OUT_DIR is writable");
+}
+
+/// The folder of each language, and then that of each earlier English wording.
+fn catalogue_folders() -> Vec<PathBuf> {
+    let earlier = Path::new("locales/earlier");
+    let mut folders = entries(Path::new("locales"));
+    folders.extend(entries(earlier));
+    folders.retain(|path| path.is_dir() && path != earlier);
+    folders
 }
 
 fn entries(folder: &Path) -> Vec<PathBuf> {

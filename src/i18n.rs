@@ -43,7 +43,7 @@ impl Locale {
     pub(crate) const LAST_RELEASE: Self = Self::of_release("en-34df059");
     pub(crate) const BEFORE_LAST_RELEASE: Self = Self::of_release("en-71a8730");
 
-    /// A catalogue `en-RELEASE`, with the messages that were reworded since that release.
+    /// The catalogue `locales/earlier/en-RELEASE`, with the messages that were reworded since that release.
     pub(crate) const fn of_release(code: &'static str) -> Self {
         Self(code)
     }

@@ -1,4 +1,4 @@
-//! The wordings of earlier releases, which are kept in `locales/en-*`.
+//! The wordings of earlier releases, which are kept in `locales/earlier/`.
 //!
 //! They render only the messages that were really printed. Nothing computes what an earlier release would have answered.
 
