@@ -5,6 +5,7 @@
 
 #![allow(deprecated)]
 
+pub(crate) mod aliases;
 pub(crate) mod batch;
 pub(crate) mod client;
 pub(crate) mod english;

@@ -48,7 +48,7 @@ pub(crate) use prepared::{PreparedCommand, ServiceTemplate, ServiceValues};
 pub use script::{DETACH_KEYS, TERMINAL};
 
 #[doc(hidden)]
-pub use self::{CompletionSet as Offer, PromptKind as Asked, usage_error as refusal};
+pub use crate::compat::aliases::docker::*;
 use crate::i18n::Text;
 use crate::swarm::api::{Answer, ExecResult, Request, Response, ShellState, call, json, template};
 use invocation::{Invocation, Resolved};

@@ -45,7 +45,7 @@ mod wheel;
 pub(crate) mod work;
 
 #[doc(hidden)]
-pub use self::FiredEvent as Happening;
+pub use crate::compat::aliases::engine::*;
 pub use checkpoint::{Checkpoints, Replay};
 pub(crate) use distribution::Distribution;
 pub use fingerprint::{Fingerprint, ParseFingerprintError};

@@ -46,11 +46,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 #[doc(hidden)]
-pub use self::{
-    IDLE_ADVANCE as PATIENCE, InputResult as Heard, LessonPresenter as Teller, LessonText as Words,
-    NOTE_PREFIX as MARK, OptionText as OptionWords, PredictionOutcome as Resolved, PredictionText as PredictionWords,
-    StepEvaluator as Judging, StepText as StepWords, is_error_output as is_complaint, parse_lesson as lesson_of,
-};
+pub use crate::compat::aliases::lesson::*;
 #[allow(deprecated)]
 pub use crate::compat::phrases::{Phrases, phrases};
 pub use crate::scenario::{Problem, ScenarioErrors as FileErrors};

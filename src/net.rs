@@ -26,7 +26,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 #[doc(hidden)]
-pub use self::DEFAULT_MTU as USUAL_MTU;
+pub use crate::compat::aliases::net::*;
 use crate::engine::{Duration, Seed, Time};
 use address::Addresses;
 pub(crate) use address::{DEFAULT_PREFIX, Interface};

@@ -40,7 +40,7 @@ use crate::swarm::world::World;
 use crate::swarm::world::load::RequestStats;
 
 #[doc(hidden)]
-pub use self::{FieldValue as Datum, ObjectList as Things, ObjectRef as Thing, WorldView as Observed};
+pub use crate::compat::aliases::observe::*;
 pub use fields::{Field, Kind, Object, RootDoc, documentation, roots};
 pub(crate) use fields::{LIVE, RELEASE, REQUESTS, USAGE};
 pub use nearest::nearest;

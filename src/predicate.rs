@@ -52,7 +52,7 @@ use crate::shell::{LocatedError, ShellError};
 use syntax::Scope;
 
 #[doc(hidden)]
-pub use self::UnmetCondition as Lack;
+pub use crate::compat::aliases::predicate::*;
 pub(crate) use crate::observe::why::diagnosis::focus::{Focus, Subject};
 pub(crate) use blind_spot::{BlindSpot, BlindSpotKind};
 pub(crate) use claims::Claim;

@@ -28,7 +28,7 @@ use crate::scenario::run::Run;
 use crate::scenario::{ExpectationOutcome, Measured, Scenario};
 
 #[doc(hidden)]
-pub use self::{AbortCause as Blame, LogEntry as StoryLine};
+pub use crate::compat::aliases::report::*;
 pub use html::html;
 pub use run::RunReport;
 pub use story::story;

@@ -61,7 +61,7 @@ use crate::engine::Duration;
 use crate::session::shell::parse_script;
 
 #[doc(hidden)]
-pub use self::{EndCondition as Finish, ExpectationOutcome as Judgement, MeasuredInterval as Of};
+pub use crate::compat::aliases::scenario::*;
 pub use crate::swarm::daemon::image::{Catalogue, ImageBehaviour, ImageExit};
 pub use chaos::Chaos;
 pub use cluster::{Cluster, DaemonSettings, HostRole, HostSpec, Network};

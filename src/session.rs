@@ -72,10 +72,7 @@ pub(crate) use verbs::diagnosis::AssessmentCache;
 pub use verbs::scheduling;
 
 #[doc(hidden)]
-pub use self::{
-    CompletedCommand as Done, EnterOutcome as Entered, FileRequest as Want, ForkOutcome as Forked,
-    JournalItem as Shown, is_immediate as is_sudden, is_read_only_line as is_reading_line,
-};
+pub use crate::compat::aliases::session::*;
 use crate::docker::TERMINAL;
 use crate::engine::{Fingerprint, Replay, Seed, Time};
 use crate::i18n::Locale;

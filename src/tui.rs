@@ -60,9 +60,7 @@ pub mod view;
 mod welcome;
 
 #[doc(hidden)]
-pub use self::{
-    MenuEntries as Shelf, TerminalAction as Wish, branch as other, history as chronicle, snapshot as picture,
-};
+pub use crate::compat::aliases::tui::*;
 pub use crate::compat::menu::Chosen;
 pub use diagram::{DiagramInput, DiagramSubject};
 pub(crate) use diagram::{Menu, Picture};

@@ -5,9 +5,9 @@ mod recorded;
 mod rehearsal;
 mod script;
 
-#[doc(hidden)]
-pub use self::from_recording as of_recording;
 use super::{Language, Lesson};
+#[doc(hidden)]
+pub use crate::compat::aliases::lesson_draft::*;
 use crate::i18n::{Locale, Text, t};
 use crate::session::Recording;
 pub use recorded::Draft;

@@ -28,7 +28,7 @@ use crate::engine::{Fingerprint, Time};
 use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]
-pub use self::personal_seed as own_seed;
+pub use crate::compat::aliases::lesson_grade::*;
 pub use attempt::{Attempt, Grader};
 pub(crate) use challenges::Challenges;
 pub(crate) use length::Length;

@@ -10,9 +10,9 @@ mod stray;
 #[cfg(feature = "native")]
 pub(crate) mod variants;
 
-#[doc(hidden)]
-pub use self::validate as prove;
 use super::{Guide, Lesson, Line, Phase, Problem, Step};
+#[doc(hidden)]
+pub use crate::compat::aliases::lesson_trial::*;
 use crate::engine::{Duration, Time};
 use crate::session::{EnterOutcome, Stop, Timeline};
 #[cfg(feature = "native")]

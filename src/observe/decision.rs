@@ -18,10 +18,10 @@ use crate::i18n::{Text, ToText, t};
 use crate::observe::why::explanation::{Explanation, Line};
 use std::collections::BTreeMap;
 
-#[doc(hidden)]
-pub use self::{PlacementDecision as Made, is_committing as is_made, store_index as stored};
 use super::why::{RejectedNode, TaskSelector};
 use super::words::{docker_name, docker_name_of};
+#[doc(hidden)]
+pub use crate::compat::aliases::observe_decision::*;
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::swarm::object::{Availability, NodeKey, NodeState, Service, Task, TaskKey, TaskState, TaskStatus};

@@ -3,7 +3,7 @@
 //! The log of a stopped manager is read from its disk.
 
 #[doc(hidden)]
-pub use self::{EntryState as Held, details_in_english as told, entry_state as held, summary_in_english as words};
+pub use crate::compat::aliases::observe_entries::*;
 use crate::i18n::{Text, t};
 use crate::raft::{ConfChangeKind, Entry, EntryKind, Index, Log, Message, MessageKind, Term};
 use crate::swarm::object::{Mode, Service};

@@ -19,7 +19,7 @@ use crate::swarm::world::load::Load;
 use crate::swarm::world::{DaemonState, Host, World};
 
 #[doc(hidden)]
-pub use self::{outcome_in_english as ended, source_in_english as place};
+pub use crate::compat::aliases::observe_reach::*;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 

@@ -2,11 +2,11 @@
 
 pub(super) mod json;
 
-#[doc(hidden)]
-pub use self::SeedSelection as Asked;
 use super::columns;
 use super::summary::{CheckResult, Summary, command};
 use super::text::{assumptions, escaped, hanging_indent, rounded};
+#[doc(hidden)]
+pub use crate::compat::aliases::report_sweep::*;
 use crate::markup::junit::Status;
 use crate::scenario::Scenario;
 use crate::scenario::sweep::{Ending, Seeds, Shard, Sweep, Trial, percentile};

@@ -19,7 +19,7 @@ use kinds::KILL_LABEL;
 use std::collections::BTreeMap;
 
 #[doc(hidden)]
-pub use self::TimedCommand as Typed;
+pub use crate::compat::aliases::scenario_chaos::*;
 pub(super) use aim::{Planner, Survey};
 pub use kinds::{KINDS, Kind};
 pub(super) use kinds::{all_kinds, can_interrupt};

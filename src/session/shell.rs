@@ -15,7 +15,7 @@ mod parser;
 pub mod verb;
 
 #[doc(hidden)]
-pub use self::{NETWORK_CLIENTS as ASKERS, is_complete as is_whole};
+pub use crate::compat::aliases::session_shell::*;
 #[allow(deprecated)]
 pub use crate::compat::shell::{Dialect, expand, filter, parse, syntax, syntax::*};
 pub(crate) use crate::shell::LocatedError;

@@ -14,12 +14,12 @@ pub use remotes::Remotes;
 pub(crate) use task::gossip_pause;
 pub use task::{Action, AgentTask, Outcome};
 
-#[doc(hidden)]
-pub use self::AgentTimer as AgentAlarm;
 use super::dispatcher::protocol::SubscriptionChange;
 use super::dispatcher::{AttachmentRequest, DispatcherError, Report, ToAgent, ToDispatcher};
 use super::object::{Id, NodeDescription, NodeKey, Role, Task, TaskKey};
 use super::rules::Rules;
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_agent::*;
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
 use std::collections::{BTreeMap, BTreeSet};

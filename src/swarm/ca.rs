@@ -16,9 +16,9 @@ pub mod renewer;
 pub mod rotation;
 pub mod server;
 
-#[doc(hidden)]
-pub use self::{RenewalResult as Renewed, RenewerTimer as RenewerAlarm};
 pub use super::object::pki::{certificate, key, root, token};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_ca::*;
 pub use authority::{CaServer, RenewCall, RenewalResult};
 pub use authorize::{Blacklist, Denied};
 pub use certificate::{CertStatus, Certificate, LoadError, TlsError};

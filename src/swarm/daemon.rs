@@ -38,7 +38,7 @@ pub mod tree {
 }
 
 #[doc(hidden)]
-pub use exec as inside;
+pub use crate::compat::aliases::swarm_daemon::*;
 
 pub use crate::compat::world::arithmetic;
 pub use crate::compat::world::daemon::{Call, CallTimer, LogStream, NotStarted, RoleChange, RoleTimer};
@@ -47,11 +47,6 @@ pub(super) use dispatch::{Handling, SwarmRequest};
 pub use engine::{Container, ContainerEvent, ContainerState, Engine, EngineContext, EngineOutbox, EngineTimer};
 pub use events::EventLog;
 
-#[doc(hidden)]
-pub use self::{
-    CallTimer as CallAlarm, ContainerEvent as Happened, EngineContext as Surroundings, EngineTimer as EngineAlarm,
-    RoleTimer as RoleAlarm,
-};
 use crate::engine::{EventId, Seed, Time};
 use crate::i18n::Text;
 use crate::net::{HostId, Net};

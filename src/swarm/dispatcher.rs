@@ -19,12 +19,12 @@ mod tests;
 pub(crate) use heartbeat::Periods;
 pub use protocol::{AttachmentRequest, CertificateUpdate, DispatcherError, Report, Route, ToAgent, ToDispatcher};
 
-#[doc(hidden)]
-pub use self::{AttachmentRequest as GuestOrder, CertificateUpdate as CertificateNews, DispatcherError as Refusal};
 use super::ca::{IssuanceState, RootCa, RootId};
 use super::component::{LeaderTimer, Outbox, Writer};
 use super::object::{FileKey, Node, NodeDescription, NodeKey, NodeState, Role, Task, TaskKey, TaskState};
 use super::store::{ChangeReason, Event, State, Transaction};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_dispatcher::*;
 use crate::engine::{Duration, Seed, Time};
 use crate::net::HostId;
 use dependencies::Dependencies;

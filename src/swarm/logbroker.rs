@@ -11,8 +11,6 @@
 //! Source: moby/swarmkit `manager/logbroker` (broker.go, subscription.go), `agent/worker.go`; grpc-go's server
 //! transport, which sets a TCP user timeout of 20 s.
 
-#[doc(hidden)]
-pub use self::SubscriptionChange as LogOrder;
 use super::api::{ApiError, LogLine, LogPart, Request};
 use super::component::{LeaderTimer, Outbox};
 use super::controlapi::{find_service, find_task};
@@ -20,6 +18,8 @@ pub use super::dispatcher::protocol::{LogSelector, SubscriptionChange, Subscript
 use super::dispatcher::{Route, ToAgent};
 use super::object::{Id, NodeKey, Task, TaskKey, TaskState};
 use super::store::{Event, State};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_logbroker::*;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use std::collections::BTreeMap;

@@ -32,11 +32,9 @@ pub(crate) use members::RAFT_JOIN_TIMEOUT;
 pub use peers::{Peer, Peers};
 pub(crate) use steady::SessionService;
 
-#[doc(hidden)]
-pub use self::{
-    ElectionTimeoutRng as ElectionDraws, ManagerSummary as Outlook, ReplyTarget as ReplyTo, SwarmFailure as Broken,
-};
 use super::store::{LineageId, Proposal, Staged, State};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_manager::*;
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
 use crate::raft::{

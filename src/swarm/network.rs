@@ -15,9 +15,9 @@ mod lifecycle;
 pub mod names;
 pub mod path;
 
-#[doc(hidden)]
-pub use self::{NetworkTimer as NetworkAlarm, SandboxEvent as Sandbox};
 pub use super::networkdb::{balancer, gossip, ingress, keys, packets, record, spread, view};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_network::*;
 pub use lifecycle::{NetworkTimer, SandboxEvent};
 
 /// The default bridge network.

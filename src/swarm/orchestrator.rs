@@ -36,7 +36,7 @@ mod updaters;
 mod tests;
 
 #[doc(hidden)]
-pub use self::DelayedStartStatus as Waits;
+pub use crate::compat::aliases::swarm_orchestrator::*;
 pub(crate) use dirty::DirtyTest;
 pub use loops::Orchestrators;
 pub use restart::DelayedStartStatus;

@@ -16,7 +16,7 @@ mod table;
 mod transaction;
 
 #[doc(hidden)]
-pub use self::ChangeReason as Why;
+pub use crate::compat::aliases::swarm_store::*;
 pub use lineage::{Lineage, LineageId};
 pub(crate) use releases::{ReleaseRecord, Releases};
 pub(crate) use services::ServiceTotals;

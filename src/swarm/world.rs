@@ -57,10 +57,7 @@ pub(crate) use setup::{HOST_NAME_RULE, is_host_address, is_host_name};
 pub use setup::{HostSpec, WorldConfig};
 
 #[doc(hidden)]
-pub use self::{
-    ChangeCounters as Changes, ClientEvent as Told, InvariantViolation as Violation, RequestOrigin as Asker,
-    RequestTable as Asking, RequestTrace as Story, WorldConfig as DataCentre,
-};
+pub use crate::compat::aliases::swarm_world::*;
 use crate::engine::{Duration, EventId, Kernel, LimitReached, Origin, Replay, Seed, Time, Trace, work};
 use crate::i18n::Text;
 use crate::net::{Boot, HostId, Net};

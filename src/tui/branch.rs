@@ -2,10 +2,10 @@
 //!
 //! If the branch ended earlier, it is simulated further without inputs.
 
-#[doc(hidden)]
-pub use self::ComparedBranch as Other;
 use super::history::EventHistory;
 use super::snapshot::ClusterSnapshot;
+#[doc(hidden)]
+pub use crate::compat::aliases::tui_branch::*;
 use crate::engine::Time;
 use crate::session::Timeline;
 

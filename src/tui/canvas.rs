@@ -1,10 +1,10 @@
 //! Drawing primitives for views: clipped text, panes and scrolling lists. The canvas records the position of each
 //! selectable item for keyboard and mouse navigation.
 
-#[doc(hidden)]
-pub use self::{Direction as Way, DrawResult as Drawn, nearest_item as towards};
 use super::table::row;
 use super::theme::{StyleRole, Theme};
+#[doc(hidden)]
+pub use crate::compat::aliases::tui_canvas::*;
 use crate::engine::{Duration, EventId, Time};
 use crate::i18n::{Locale, Text, t};
 use ratatui::buffer::Buffer;

@@ -1,9 +1,9 @@
 //! Classifies and describes trace records for the event list and for timeline navigation.
 
-#[doc(hidden)]
-pub use self::describe_record as told;
 use super::canvas::Subject;
 use super::messages::Messages;
+#[doc(hidden)]
+pub use crate::compat::aliases::tui_events::*;
 use crate::engine::{EventId, Record};
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;

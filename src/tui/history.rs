@@ -3,12 +3,12 @@
 //!
 //! It stores no text. [`events`](super::events) formats only the visible rows.
 
-#[doc(hidden)]
-pub use self::{EventHistory as Chronicle, HistoryEntry as Happened, TaskCounts as Level};
 use super::events::{Kind, kind_of};
 use super::filter::Filter;
 use super::leaders::Leaders;
 use super::theme::SERVICE_COLOURS;
+#[doc(hidden)]
+pub use crate::compat::aliases::tui_history::*;
 use crate::engine::{EventId, Mark, Record, Time};
 use crate::net::HostId;
 use crate::observe::events::role_of;

@@ -5,7 +5,7 @@
 //! without colour.
 
 #[doc(hidden)]
-pub use self::StyleRole as Ink;
+pub use crate::compat::aliases::tui_theme::*;
 use ratatui::style::{Color, Modifier, Style};
 
 /// The semantic role of a piece of text.

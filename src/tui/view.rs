@@ -8,8 +8,6 @@ mod raft;
 pub(super) mod scheduler;
 mod time;
 
-#[doc(hidden)]
-pub use self::ViewContext as Scene;
 use super::branch::ComparedBranch;
 use super::canvas::{Canvas, Subject};
 use super::filter::Filter;
@@ -17,6 +15,8 @@ use super::history::EventHistory;
 use super::layout::Rows;
 use super::messages::Messages;
 use super::snapshot::ClusterSnapshot;
+#[doc(hidden)]
+pub use crate::compat::aliases::tui_view::*;
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::observe::assessment::Assessment;

@@ -19,7 +19,7 @@ use crate::swarm::scheduler::Policy;
 use crate::swarm::scheduler::QueueOrder;
 
 #[doc(hidden)]
-pub use self::expand_variables as filled_in;
+pub use crate::compat::aliases::session_shell_verb::*;
 pub use crate::compat::shell::parse_verb as parse;
 pub(crate) use command::{LabCommand, LinkChange};
 pub(crate) use extent::{Substitutions, extent, mask_substitutions};

@@ -4,7 +4,7 @@
 //! session or a recording.
 
 #[doc(hidden)]
-pub use self::MAX_ENTRIES as MOST_ENTRIES;
+pub use crate::compat::aliases::session_history::*;
 
 /// Maximum number of entries. The oldest are dropped first.
 pub const MAX_ENTRIES: usize = 1_000;

@@ -1,8 +1,6 @@
 //! Engine API types for standalone containers (moby `api/types/container`: create, exec, wait, top), volumes and
 //! events.
 
-#[doc(hidden)]
-pub use self::{AttachChunk as Attached, ExecResult as Executed};
 use super::{ContainerSpec, Labels, LogLine, Resources};
 use serde::Serialize;
 use std::sync::Arc;

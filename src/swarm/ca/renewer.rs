@@ -4,9 +4,9 @@
 //! (role change, root rotation) preempts it. Failures are retried with backoff while the daemon runs, even after the
 //! certificate has expired and peers reject it.
 
-#[doc(hidden)]
-pub use self::RenewerTimer as RenewerAlarm;
 use super::certificate::{CertStatus, Certificate};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_ca_renewer::*;
 use crate::engine::{Duration, Stream, Time};
 use crate::swarm::object::Role;
 

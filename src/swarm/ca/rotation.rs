@@ -4,10 +4,10 @@
 //! by the old. Every few seconds a batch of nodes with old certificates is asked to renew. The new root takes over only
 //! when all have done so; a node that is down blocks the rotation.
 
-#[doc(hidden)]
-pub use self::CurrentCa as Present;
 use super::root::{RootCa, RootId};
 use super::server::IssuanceState;
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_ca_rotation::*;
 use crate::engine::{Duration, Time};
 use crate::swarm::object::NodeKey;
 pub use crate::swarm::object::pki::RootRotation;

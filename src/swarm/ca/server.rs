@@ -1,11 +1,11 @@
 //! The CA's decision on a certificate request: renew, admit or reject (raft-and-security.md §6.2).
 
-#[doc(hidden)]
-pub use self::CaContext as Realm;
 use super::authorize::{Blacklist, NODES, authorize};
 use super::certificate::Certificate;
 use super::root::RootCa;
 use super::token::token;
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_ca_server::*;
 use crate::engine::{Duration, Time};
 use crate::swarm::api::{ApiError, Code};
 pub use crate::swarm::object::pki::{IssuanceState, Signer};

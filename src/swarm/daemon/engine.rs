@@ -35,17 +35,13 @@ mod standalone;
 mod startup;
 pub mod volume_mounts;
 
-#[doc(hidden)]
-pub use self::{
-    AttachedClient as Attacher, ContainerEvent as Happened, EngineContext as Surroundings, EngineEvent as Occurrence,
-    EngineTimer as EngineAlarm, EventNetwork as Wire, EventSubject as Subject, RunningExec as Executing,
-    Standalone as Own, container_subject as to_container, filesystem as written, volume_mounts as mounting,
-};
 use super::bridge::Bridges;
 use super::image::{Catalogue, Contents, ImageBehaviour, ImageNames, canonical};
 use super::program::Program;
 use super::provision::{ATTACHMENT_TIMEOUT, NO_ATTACHMENT, Provision};
 use super::registry::{Registry, RegistryCall};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_daemon_engine::*;
 use crate::engine::{Duration, EventId, Seed, Time};
 use crate::net::HostId;
 use crate::swarm::agent::{Action, Outcome, gossip_pause};
@@ -68,8 +64,6 @@ pub use standalone::AttachedClient;
 pub(crate) use startup::Refusal;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-#[doc(hidden)]
-pub use {access_log as visits, networking as plug};
 
 /// Minimum time to create a container. The maximum is twice this.
 const CREATE_TIME: Duration = Duration::from_millis(60);

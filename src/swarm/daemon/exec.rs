@@ -21,7 +21,7 @@ mod stand_in;
 mod start;
 
 #[doc(hidden)]
-pub use self::{CommandOutput as Left, is_standard_utility as is_usual};
+pub use crate::compat::aliases::swarm_daemon_exec::*;
 pub use crate::compat::world::condition;
 #[allow(deprecated, reason = "released path")]
 pub use crate::compat::world::exec::{Look, caller, run};

@@ -1,8 +1,8 @@
 //! A public view of the official Docker Hub images in the built-in catalogue.
 
-#[doc(hidden)]
-pub use self::{DEFAULT_PAGE_MARKER as ITSELF, OfficialImage as Official, ROOT_DIRECTORIES as FOLDERS};
 use super::image::{Contents, built_in, familiar, repository, tag};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_daemon_official::*;
 use std::sync::{Arc, LazyLock};
 
 /// An official image.

@@ -7,14 +7,11 @@
 
 mod prediction;
 
-#[doc(hidden)]
-pub use self::{
-    HandledSignals as Handles, NaturalExit as Ending, OutputLine as Said, PredictedRun as Course,
-    entrypoint_and_cmd as made_from,
-};
 use super::exec::programs::{self, ProgramLookup, basename};
 use super::image::{Contents, ImageBehaviour};
 use super::{exec, official};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_daemon_program::*;
 use crate::engine::Duration;
 use crate::shell::{self, Environment};
 use crate::swarm::api::ContainerSpec;

@@ -9,7 +9,7 @@
 mod templates;
 
 #[doc(hidden)]
-pub use self::NetworkInstance as Instance;
+pub use crate::compat::aliases::swarm_daemon_provision::*;
 use crate::engine::{Duration, Seed, Time};
 use crate::swarm::api::FileTarget;
 use crate::swarm::object::{

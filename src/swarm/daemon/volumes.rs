@@ -3,7 +3,7 @@
 //! Source: moby `volume/service`; cli.md §13.
 
 #[doc(hidden)]
-pub use self::{anonymous_name as unnamed, is_anonymous_name as is_unnamed};
+pub use crate::compat::aliases::swarm_daemon_volumes::*;
 mod storage;
 
 pub(crate) use storage::Storage;

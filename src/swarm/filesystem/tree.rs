@@ -8,7 +8,7 @@ mod diff;
 pub(crate) use diff::Diff;
 
 #[doc(hidden)]
-pub use self::{dir_prefix as inside, normalize_path as whole, parent_dir as above};
+pub use crate::compat::aliases::swarm_filesystem_tree::*;
 use crate::engine::Time;
 use std::collections::BTreeMap;
 use std::sync::Arc;

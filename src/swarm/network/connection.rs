@@ -6,10 +6,10 @@
 //!
 //! Source: networking.md §7.
 
-#[doc(hidden)]
-pub use self::{ARP_TIMEOUT as NO_ROUTE, ConnectStep as Next, HttpPage as Page, RequestTimeouts as Patience};
 use super::path::{Hop, IpvsEntry, MtuBottleneck, PacketOutcome, RequestSource, Step};
 use super::record::Endpoint;
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_network_connection::*;
 use crate::engine::{Duration, Time};
 use std::net::Ipv4Addr;
 use std::sync::Arc;

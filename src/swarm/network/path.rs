@@ -10,10 +10,7 @@ use crate::swarm::object::{ContainerId, NetworkKey};
 use std::net::Ipv4Addr;
 
 #[doc(hidden)]
-pub use self::{
-    DropCause as Trouble, IpvsEntry as Entry, MtuBottleneck as Narrow, PacketOutcome as Fate, PacketWalk as Walk,
-    RequestSource as Place,
-};
+pub use crate::compat::aliases::swarm_network_path::*;
 pub use crate::compat::world::network::{PacketWalk, walk};
 pub(crate) use hop::Step;
 pub use hop::{DropCause, Hop};

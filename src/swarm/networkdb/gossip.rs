@@ -42,9 +42,7 @@ mod wave;
 mod tests;
 
 #[doc(hidden)]
-pub use self::{
-    GossipEvent as News, GossipOutput as Out, MemberState as Standing, MemberUpdate as Rumour, MembershipState as Known,
-};
+pub use crate::compat::aliases::swarm_networkdb_gossip::*;
 pub use members::{Member, MemberState};
 pub use message::{Body, MemberUpdate, MembershipState, Packet, Send, Transport};
 pub use node::Gossip;

@@ -5,12 +5,12 @@
 //!
 //! Source: networking.md §1.5, §1.6, §2.7.
 
-#[doc(hidden)]
-pub use self::NetworkView as Known;
 use super::balancer::Balancer;
 use super::record::{Endpoint, EndpointRecord, Record, RecordKey, Table};
 use super::spread::Watch;
 use super::tables::Tables;
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_networkdb_view::*;
 use crate::engine::{Seed, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Network, NetworkKey, PortConfig, Protocol};

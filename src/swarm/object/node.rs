@@ -1,7 +1,5 @@
 //! Nodes (control-plane.md §1.2, §7.2, §8).
 
-#[doc(hidden)]
-pub use self::ContainerAttachment as Guest;
 use super::pki::IssuanceState;
 use super::pki::root::RootId;
 use super::{Attachment, ContainerId, Id, Meta, NodeKey};

@@ -1,7 +1,5 @@
 //! Parsed service specs, with SwarmKit's defaults applied (control-plane.md §1.3).
 
-#[doc(hidden)]
-pub use self::TaskReferences as Uses;
 use super::constraint::Constraint;
 use super::{FileKey, GenericRequest, NetworkKey, Platform, Plugin};
 use crate::engine::Duration;

@@ -19,10 +19,10 @@ mod views;
 use crate::swarm::invariants;
 pub use crate::swarm::invariants::LeaderChecks;
 
-#[doc(hidden)]
-pub use self::InvariantViolation as Violation;
 use super::Env;
 use super::record::TraceEvent;
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_world_check::*;
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Cluster, Mode, Network, Node, NodeState, Task, TaskState};

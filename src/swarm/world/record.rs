@@ -1,8 +1,8 @@
 //! Trace events, as structured data. Other modules render them as text.
 
-#[doc(hidden)]
-pub use self::TraceEvent as What;
 use super::fault::Fault;
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_world_record::*;
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
 use crate::swarm::api;

@@ -4,14 +4,10 @@
 //! Source: the images' configuration (`log_format main`, `common`). Both write the access log to the container's
 //! output.
 
-#[doc(hidden)]
-pub use self::{
-    AccessLogEntry as Visit, HttpRequest as Asked, MAX_ACCESS_LOG_ENTRIES as KEPT, StaticResponse as Served,
-    default_page_text as itself, has_access_log as writes_visits, health_check_path as page_tested,
-    static_response as served,
-};
 use super::filesystem::is_within;
 use super::{Container, Engine, EngineOutbox, EngineTimer};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_daemon_engine_access_log::*;
 use crate::engine::Time;
 use crate::swarm::api::time::date;
 use crate::swarm::daemon::image::{familiar, repository};

@@ -3,9 +3,9 @@
 //!
 //! Source: moby `container/container_unix.go`, `volume/local`; overlayfs.
 
-#[doc(hidden)]
-pub use self::{PathLocation as Spot, apply_to_layer as to_layer, is_within as lies_in, volume_path as folder_of};
 use super::{Container, Engine, EngineContext};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_daemon_engine_filesystem::*;
 use crate::engine::Time;
 use crate::swarm::api::MountRequest;
 use crate::swarm::daemon::mounts::HostFileSystem;

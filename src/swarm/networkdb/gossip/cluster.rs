@@ -2,10 +2,10 @@
 //!
 //! It has no managers or containers.
 
-#[doc(hidden)]
-pub use self::ClusterNetwork as Wires;
 use super::plane::{Event, Fidelity, GossipContext, Plane};
 use super::{Gossip, GossipEvent, GossipOutput, Key, MembershipState, NetworkId, Peer, Transport};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_networkdb_gossip_cluster::*;
 use crate::engine::{Duration, Kernel, Limits, QueueKind, Seed, Stream, Time};
 use std::sync::Arc;
 

@@ -3,10 +3,10 @@
 //! It has no clock or network of its own. The owner provides them through [`GossipContext`], passes each [`Event`] back when
 //! it is due, reports [changes](Plane::disturbed) of hosts or links, and collects the machines' [events](Plane::heard).
 
-#[doc(hidden)]
-pub use self::GossipContext as Around;
 use super::timing::PROBE_INTERVAL;
 use super::{Gossip, GossipEvent, GossipOutput, MembershipState, Packet, Peer, Transport, settled};
+#[doc(hidden)]
+pub use crate::compat::aliases::swarm_networkdb_gossip_plane::*;
 use crate::engine::{Duration, Stream, Time};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

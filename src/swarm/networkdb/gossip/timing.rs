@@ -3,12 +3,7 @@
 //! Source: networking.md §2.2, §2.4, §9.
 
 #[doc(hidden)]
-pub use self::{
-    ENTRY_REAP_TIME as ENTRY_MEMORY, LEAVE_TIMEOUT as FAREWELL, MAX_HEALTH_SCORE as WORST_HEALTH,
-    MEMBER_UPDATE_BYTES as RUMOUR_BYTES, NODE_REAP_TIME as NODE_MEMORY, PROPAGATION_WINDOW as TELLING,
-    PUSH_PULL_INTERVAL as EXCHANGE_INTERVAL, PUSH_PULL_SCALE_THRESHOLD as EXCHANGE_SCALE,
-    SUSPICION_MAX_FACTOR as SUSPICION_STRETCH,
-};
+pub use crate::compat::aliases::swarm_networkdb_gossip_timing::*;
 use crate::engine::Duration;
 
 /// The interval between gossip rounds, for both membership updates and records.
