@@ -3,6 +3,10 @@
 //! A session changes only when time advances or an input, such as a typed line or Ctrl-C, is applied at a virtual time.
 //! It is plain data, so a clone is a checkpoint, even in the middle of an attached `service create`. The model itself
 //! is in `swarm`. See docs/internals/architecture.md §4.
+//!
+//! A line passes through `typing`, `shell`, `terminal` and `interpreter`, which hands it to the docker client, `verbs`,
+//! `host` or `files`. `recording`, `replay`, `timeline` and `rerun` store and repeat the inputs. `command_log` and
+//! `restriction` serve lessons and scenarios.
 
 mod command_log;
 mod files;

@@ -1,6 +1,7 @@
-//! The log of completed commands, which lessons query to check what the student has run.
+//! What the typed commands did, for the checks of lessons and scenarios: which ran, which failed and what they changed.
 //!
-//! It belongs to the session rather than the world, and is rolled back when an input is undone.
+//! This file holds the log of completed commands, which lessons query to check what the student has run. It belongs to
+//! the session rather than the world, and is rolled back when an input is undone.
 
 pub(crate) mod changes;
 pub(super) mod command_pattern;

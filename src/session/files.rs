@@ -1,4 +1,6 @@
-//! A terminal's access to the files on the hosts' simulated disks.
+//! Files on the hosts' simulated disks, and how they enter and leave a lab: `put`, `share`, `save` and imported folders.
+//!
+//! This file gives a terminal access to the disks. `path` locates the user's own settings and saved work.
 
 pub(crate) mod file_error;
 pub(crate) mod folder;

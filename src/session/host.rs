@@ -1,6 +1,6 @@
-//! The programs of a host's operating system, such as `ssh`, `systemctl` and `ufw`.
+//! A host's operating system: programs such as `ssh`, `systemctl` and `ufw`, reboots, and finding a host by name.
 //!
-//! Each is a function over a [`Context`]. It ends at once, or delegates what takes time to the shell.
+//! Each program is a function over a [`Context`]. It ends at once, or delegates what takes time to the shell.
 
 mod admin;
 mod context;

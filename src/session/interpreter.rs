@@ -1,4 +1,7 @@
-//! Connects the shell of each terminal to the world: carries out its effects and runs the host's programs.
+//! Runs a terminal's shell in the world: the docker client, Engine API calls, editors, `watch`, `sleep` and `wait`.
+//!
+//! This file carries out the shell's effects and starts each command. Lab commands are in `verbs`, and the programs of a
+//! host's operating system are in `host`.
 
 pub(super) mod calls;
 mod dial;

@@ -1,5 +1,6 @@
-//! A recording: a session's initial configuration and its inputs, each with a time and an event number.
+//! Recordings: their contents, their file format, and the notes and markers that swarmlab writes into them.
 //!
+//! A recording is a session's initial configuration and its inputs, each with a time and an event number.
 //! [`replay`](super::replay) rebuilds every event from it, and [`file`] defines its format. See
 //! docs/internals/architecture.md §1.
 

@@ -1,4 +1,7 @@
-//! Runs the inputs of a session again under other scheduling settings, in step with an exact replay of the original.
+//! Experiments on copies of a session: with other settings or seeds, with fewer faults or none, or with a trial command.
+//!
+//! This file runs the inputs of a session again under other scheduling settings, in step with an exact replay of the
+//! original.
 
 mod faults;
 mod pasted;

@@ -1,5 +1,6 @@
-//! Restricts a session to the tools of a real operator, for troubleshooting exercises.
+//! What an exercise keeps from its student: lab commands, time travel, the repairs of `why` and features that Swarm lacks.
 //!
+//! This file restricts a session to the tools of a real operator, for troubleshooting exercises.
 //! A restricted session refuses the lab commands that inject or lift faults or that show the actual state, and its
 //! timeline cannot be rewound. [`Directive::Restrict`] starts the restriction, if a lesson or a replay types it at the only
 //! terminal, and [`Directive::Submit`] at that terminal ends it. They are inputs, so a replay refuses the same commands.

@@ -1,4 +1,6 @@
-//! The state of one terminal: its host, running command and output. The `interpreter` module drives its shell.
+//! Terminals: their state, their output, which one is the user's, and how fast time passes while the user watches one.
+//!
+//! This file holds the state of one terminal: its host, running command and output. `interpreter` drives its shell.
 
 pub(super) mod output;
 pub(super) mod pace;

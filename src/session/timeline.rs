@@ -1,4 +1,4 @@
-//! A session with its history: seeking, undo and forking.
+//! Time travel: a session with its history, for seeking, undo and forking.
 //!
 //! Past states are rebuilt from checkpoints by deterministic replay, and are read-only. An abandoned future is kept as
 //! a branch. A timeline does no I/O; [`EnterOutcome`] tells the front end what to do. See

@@ -1,4 +1,6 @@
-//! Executes lab commands against the world.
+//! Executes lab commands (verbs): faults and repairs, `open` and `load`, `policy`, `autoscale` and `why`.
+//!
+//! This file dispatches them and injects the plain faults, such as `kill`. Their syntax and help are in `shell::verb`.
 
 mod autoscale;
 pub(super) mod background;

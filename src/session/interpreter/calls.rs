@@ -1,7 +1,8 @@
 //! Engine API calls from outside the simulation, for `swarmlab serve`.
 //!
-//! A call occupies a terminal. It is recorded, and therefore runs, as a `docker lab-api` line, because [`crate::session::Input`]
-//! cannot gain a variant and a replay must produce the same events. The response does not pass through that text form.
+//! A call occupies a terminal. It is recorded, and therefore runs, as a `docker lab-api` line, because
+//! [`Input`](crate::session::Input) cannot gain a variant and a replay must produce the same events. The response does
+//! not pass through that text form.
 
 use crate::docker::{ApiCall, ResponsePart};
 use crate::session::replay::versions;

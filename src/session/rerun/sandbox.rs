@@ -3,7 +3,7 @@
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::observe::why::diagnosis::{Abort, Question, Sandbox};
-use crate::session::{Session, Stop, is_read_only_line};
+use crate::session::{Session, Stop, is_known_line, is_read_only_line};
 use crate::swarm::world::World;
 
 /// How long a line may run.
@@ -50,8 +50,7 @@ impl Sandbox for Session {
     fn is_query(&self, line: &str) -> bool {
         let remote = line.strip_prefix("ssh ").and_then(|rest| rest.split_once(' '));
         let line = remote.map_or(line, |(_, command)| command).replace(['\'', '\\', '"'], "");
-        matches!(&*line, "ip addr" | "docker plugin ls")
-            || (crate::session::is_known_line(&line) && is_read_only_line(&line))
+        matches!(&*line, "ip addr" | "docker plugin ls") || (is_known_line(&line) && is_read_only_line(&line))
     }
 
     fn execute(&mut self, host: HostId, line: &str, events: u64) -> Result<(), Abort> {

@@ -1,4 +1,4 @@
-//! Time travel: seek, step back, undo, fork and switching branches.
+//! The moves on a timeline: seek, step back, undo, fork and switching branches.
 
 use super::{
     Branch, ForkOutcome, MAX_BRANCHES, NOW, SNAPSHOT_SPACING, Timeline, TravelError, checkpoint_if_due, journal,

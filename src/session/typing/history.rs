@@ -1,6 +1,6 @@
 //! The prompt's command history, which persists across sessions.
 //!
-//! This module handles only the text format; [`path`](crate::session::files::path) locates the file. The history is not part of a
+//! This module handles only the text format; [`path`](crate::session::path) locates the file. The history is not part of a
 //! session or a recording.
 
 #[doc(hidden)]

@@ -172,6 +172,27 @@ fn source_files_stay_within_the_line_limit() {
     assert_no_violations("a file has 600 lines at most", violations);
 }
 
+/// The modules whose files are grouped by job.
+const GROUPED_MODULES: &[&str] = &["session/"];
+const MAX_FILES: usize = 30;
+
+#[test]
+fn folders_of_grouped_modules_stay_within_the_file_limit() {
+    let sources = sources();
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for module in GROUPED_MODULES {
+        let files: Vec<&Source> = sources.iter().filter(|source| source.path.starts_with(module)).collect();
+        assert!(!files.is_empty(), "src/{module} has no files");
+        for file in files {
+            let (folder, _) = file.path.rsplit_once('/').expect("the file is in a folder");
+            *counts.entry(folder).or_default() += 1;
+        }
+    }
+    counts.retain(|_, count| *count > MAX_FILES);
+    let violations = counts.iter().map(|(folder, count)| format!("src/{folder} has {count} files"));
+    assert_no_violations("a folder has 30 files at most: group them by job", violations.collect());
+}
+
 /// The top-level modules that a line refers to through `crate::`.
 fn modules_named(line: &str) -> Vec<String> {
     let mut modules: Vec<String> = Vec::new();
