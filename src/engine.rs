@@ -36,6 +36,7 @@ mod distribution;
 mod fingerprint;
 mod heap;
 mod kernel;
+#[cfg_attr(doc, doc(hidden))]
 pub mod limits;
 mod queue;
 mod random;
@@ -46,16 +47,26 @@ pub(crate) mod work;
 
 #[doc(hidden)]
 pub use crate::compat::aliases::engine::*;
+#[doc(hidden)]
 pub use checkpoint::{Checkpoints, Replay};
 pub(crate) use distribution::Distribution;
+#[doc(hidden)]
 pub use fingerprint::{Fingerprint, ParseFingerprintError};
+#[doc(hidden)]
 pub use heap::Heap;
+#[doc(hidden)]
 pub use kernel::{EventId, FiredEvent, Kernel, Origin};
+#[doc(hidden)]
 pub use limits::{LimitReached, Limits};
-pub use queue::{Entry, EventQueue, Queue, QueueKind};
+pub use queue::QueueKind;
+#[doc(hidden)]
+pub use queue::{Entry, EventQueue, Queue};
+#[doc(hidden)]
 pub use random::{Key, Seed, Stream};
 pub use time::{Duration, ParseDurationError, Time};
+#[doc(hidden)]
 pub use trace::{Mark, Record, Trace};
+#[doc(hidden)]
 pub use wheel::Wheel;
 
 crate::i18n::verbatim!(Duration, Time);

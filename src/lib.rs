@@ -26,37 +26,49 @@
 //! | Write a failure test in Rust | [`Lab`]. `examples/leader_failover.rs` repeats a test over many seeds. |
 //! | Run a TOML scenario | [`Plan`](scenario::Plan) |
 //!
-//! `swarmlab docs rust-tests` is the guide to both. The other modules are the simulator's internals. They are kept
-//! public for compatibility with programs written against earlier releases, and gain no new items.
-//! `swarmlab docs architecture` describes them.
+//! `swarmlab docs rust-tests` is the guide to both. This documentation shows them and the types that they use. The
+//! simulator's internals are hidden from it. They are kept public for compatibility with programs written against
+//! earlier releases, and gain no new items. `swarmlab docs architecture` describes them.
 
 #![cfg_attr(not(feature = "native"), allow(dead_code, reason = "some items serve only the command line"))]
 
+// Modules are hidden only from rustdoc, because a plain `#[doc(hidden)]` would turn `missing_docs` off in them.
 #[cfg(feature = "native")]
 mod args;
 mod browser;
 #[cfg(feature = "native")]
 mod command;
 mod compat;
+#[cfg_attr(doc, doc(hidden))]
 pub mod docker;
+#[cfg_attr(doc, doc(hidden))]
 pub mod drill;
 mod embedded;
 pub mod engine;
+#[cfg_attr(doc, doc(hidden))]
 pub mod i18n;
 mod lab;
+#[cfg_attr(doc, doc(hidden))]
 pub mod lesson;
 mod markup;
 mod memo;
+#[cfg_attr(doc, doc(hidden))]
 pub mod net;
+#[cfg_attr(doc, doc(hidden))]
 pub mod observe;
+#[cfg_attr(doc, doc(hidden))]
 pub mod predicate;
+#[cfg_attr(doc, doc(hidden))]
 pub mod raft;
+#[cfg_attr(doc, doc(hidden))]
 pub mod report;
 pub mod scenario;
 pub mod session;
 mod shell;
 mod store;
+#[cfg_attr(doc, doc(hidden))]
 pub mod swarm;
+#[cfg_attr(doc, doc(hidden))]
 pub mod tui;
 mod wrap;
 

@@ -25,6 +25,7 @@
 pub mod chaos;
 pub(crate) mod check;
 mod cluster;
+#[cfg_attr(doc, doc(hidden))]
 pub mod compare;
 mod expect;
 pub(crate) mod first_minute;
@@ -40,8 +41,10 @@ pub(crate) mod presentation;
 mod problem;
 pub(crate) mod read;
 pub mod run;
+#[cfg_attr(doc, doc(hidden))]
 pub mod shrink;
 pub(crate) mod standalone;
+#[cfg_attr(doc, doc(hidden))]
 pub mod sweep;
 pub(crate) mod tables;
 pub(crate) mod text;
@@ -50,6 +53,7 @@ mod value;
 mod vars;
 pub(crate) mod warning;
 mod workload;
+#[cfg_attr(doc, doc(hidden))]
 pub mod write;
 
 use crate::swarm::scheduler::Policy;
@@ -62,13 +66,22 @@ use crate::session::shell::parse_script;
 
 #[doc(hidden)]
 pub use crate::compat::aliases::scenario::*;
-pub use crate::swarm::daemon::image::{Catalogue, ImageBehaviour, ImageExit};
+#[doc(hidden)]
+pub use crate::swarm::daemon::image::Catalogue;
+#[doc(inline)]
+pub use crate::swarm::daemon::image::{ImageBehaviour, ImageExit};
 pub use chaos::Chaos;
 pub use cluster::{Cluster, DaemonSettings, HostRole, HostSpec, Network};
 pub use expect::{Expectation, OutputCheck, OutputRule, StepRef, When};
-pub use gauge::{Gauge, Measured, Side, StepRun};
+pub use gauge::Measured;
+#[doc(hidden)]
+pub use gauge::{Gauge, Side, StepRun};
+#[doc(hidden)]
 pub use image::{built_in_images, parse_images};
-pub use judge::{ExpectationOutcome, Judge};
+pub use judge::ExpectationOutcome;
+#[doc(hidden)]
+pub use judge::Judge;
+#[doc(hidden)]
 pub use limits::*;
 pub use measure::{EndCondition, Measure, MeasuredInterval, RunRule};
 pub use overrides::Override;

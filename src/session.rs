@@ -16,6 +16,7 @@ mod recording;
 mod replay;
 pub(crate) mod rerun;
 mod restriction;
+#[cfg_attr(doc, doc(hidden))]
 pub mod shell;
 mod terminal;
 mod timeline;
@@ -23,9 +24,11 @@ mod typing;
 mod verbs;
 
 #[allow(deprecated)]
+#[doc(hidden)]
 pub use crate::compat::shell::is_reading;
 pub(crate) use crate::compat::wording::Wording;
 pub(crate) use crate::shell::Transcript;
+#[doc(hidden)]
 pub use command_log::CompletedCommand;
 pub(crate) use command_log::changes;
 pub(crate) use command_log::command_pattern::CommandPattern;
@@ -34,6 +37,7 @@ pub(crate) use command_log::failures::{FailedCommand, Unavailable};
 pub(crate) use files::file_error;
 pub(crate) use files::folder;
 #[cfg(feature = "native")]
+#[doc(hidden)]
 pub use files::path;
 pub(crate) use files::reverted::HostFiles;
 pub(crate) use files::saves::Export;
@@ -42,6 +46,7 @@ pub(crate) use files::share::VAGRANT_FOLDER;
 pub(crate) use host::power::PROGRAMS as POWER_PROGRAMS;
 pub(crate) use host::reboot::REBOOT_OUTAGE;
 use interpreter::editor::EDITORS;
+#[doc(hidden)]
 pub use interpreter::editor::{EditRequest, FileCheck, MAX_EDIT_BYTES};
 pub(crate) use interpreter::host_programs;
 pub(crate) use recording::LabRecording;
@@ -50,29 +55,39 @@ pub(crate) use recording::directive::{Directive, Handover, Marker};
 #[cfg(feature = "native")]
 pub(crate) use recording::experiment::MAX_EMBEDDED_BYTES;
 pub(crate) use recording::experiment::{ExperimentSetup, ScenarioRun, ScenarioSource, Sides};
-pub use recording::{
-    Entry, Input, MAX_RECORDING_BYTES, MODEL, Mark, Moment, RECORDING_HEAD, Recording, RecordingError,
-};
+#[doc(hidden)]
+pub use recording::{Entry, Input, MAX_RECORDING_BYTES, MODEL, Mark, Moment, RECORDING_HEAD};
+pub use recording::{Recording, RecordingError};
 pub(crate) use replay::Observed;
 pub(crate) use replay::pacer::Pacer;
+#[doc(hidden)]
 pub use replay::{ReplayError, Replayed};
 pub(crate) use rerun::undisturbed;
 pub(crate) use restriction::lesson_limits;
+pub use terminal::Chunk;
 pub(crate) use terminal::PreparedLine;
 pub(crate) use terminal::notice;
+#[doc(hidden)]
 pub use terminal::pace::Pace;
-pub use terminal::{Chunk, Terminal, TerminalId};
+#[doc(hidden)]
+pub use terminal::{Terminal, TerminalId};
+#[doc(hidden)]
 pub use timeline::{Branch, EditorNotice, EnterOutcome, ForkOutcome, JournalItem, Timeline, TravelError};
+#[doc(hidden)]
 pub use typing::complete::Completions;
+#[doc(hidden)]
 pub use typing::history;
 pub(crate) use typing::keyboard;
 pub(crate) use typing::mistakes;
+#[doc(hidden)]
 pub use typing::prompt::{Prompt, greeting, localized_greeting};
+#[doc(hidden)]
 pub use typing::read_only::{is_immediate, is_known_line, is_read_only_line};
 pub(crate) use typing::read_only::{is_read_only_program, lets_time_pass};
 pub(crate) use typing::suggestion::command_words;
 pub(crate) use verbs::background::TrafficSwitch;
 pub(crate) use verbs::diagnosis::AssessmentCache;
+#[doc(hidden)]
 pub use verbs::scheduling;
 
 #[doc(hidden)]
@@ -152,6 +167,7 @@ pub struct Session {
 
 /// Why a run of a session stopped.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(doc, doc(hidden))]
 pub enum Stop {
     /// The target time was reached.
     Reached,
@@ -169,6 +185,7 @@ pub enum Stop {
 /// [`TERMINAL`] requests the next line of terminal input instead, for a prompt such as that of `docker swarm unlock`,
 /// which is not echoed.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(doc, doc(hidden))]
 pub struct FileRequest {
     /// The waiting terminal.
     pub terminal: TerminalId,

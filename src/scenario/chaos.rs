@@ -21,10 +21,13 @@ use std::collections::BTreeMap;
 #[doc(hidden)]
 pub use crate::compat::aliases::scenario_chaos::*;
 pub(super) use aim::{Planner, Survey};
+#[doc(hidden)]
 pub use kinds::{KINDS, Kind};
 pub(super) use kinds::{all_kinds, can_interrupt};
 pub(super) use moment::MomentKind;
-pub use plan::{Injection, TimedCommand, plan};
+#[doc(hidden)]
+pub use plan::plan;
+pub use plan::{Injection, TimedCommand};
 pub(super) use plan::{commands, draw};
 
 /// The parsed `[chaos]` section.
