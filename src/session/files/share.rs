@@ -6,7 +6,7 @@
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::session::interpreter::login;
-use crate::session::{FileRequest, HOME, Input, Session, TerminalId};
+use crate::session::{HOME, Input, Session, TerminalId};
 use crate::shell::{Environment, quote};
 use crate::swarm::filesystem::HostFileSystem;
 use crate::swarm::filesystem::tree::{Tree, dir_prefix};
@@ -36,7 +36,7 @@ fn contains(folder: &str, path: &str) -> bool {
 }
 
 impl Session {
-    /// Shares [packed](FileRequest::pack_folder) files of the real folder `local` at an absolute path, through
+    /// Shares [packed](crate::session::FileRequest::pack_folder) files of the real folder `local` at an absolute path, through
     /// inputs that a recording keeps. A folder that the lab already has is brought up to date, and the notes name the changes.
     #[cfg(feature = "native")]
     pub(crate) fn share_folder(&mut self, local: &str, path: &str, packed: &[u8]) -> Result<Vec<Text>, Text> {
@@ -49,7 +49,7 @@ impl Session {
         if path == VAGRANT_FOLDER {
             // Provisioning scripts expect the directories that Vagrant creates.
             for folder in [VAGRANT_HOME, "/home/vagrant/.ssh", "/vagrant/.vagrant"] {
-                self.put_file(folder, &FileRequest::pack_folder(&[]));
+                self.put_file(folder, &crate::session::FileRequest::pack_folder(&[]));
             }
         }
         let terminal = self.open(HostId(0), None);
