@@ -2,16 +2,16 @@
 //! limits.
 //!
 //! It is the lowest layer and has no knowledge of hosts, links or services. It uses no callbacks: the world owns a
-//! [`Kernel`], pops one event at a time and handles it.
+//! `Kernel`, pops one event at a time and handles it.
 //!
 //! The other layers rely on these guarantees:
 //!
 //! - **Integers only.** Time is an `i64` of nanoseconds ([`Time`], [`Duration`]), and probabilities are ratios. No
 //!   decision depends on floating point, so results are the same on every machine.
 //! - **A total order.** Events are handled by (time, sequence number). The sequence number is given when an event is
-//!   scheduled and is its [`EventId`]. Both queues, [`Heap`] and [`Wheel`], give exactly this order.
+//!   scheduled and is its `EventId`. Both queues, `Heap` and `Wheel`, give exactly this order.
 //! - **Causes.** An event scheduled while another is being handled records that event as its cause.
-//! - **Keyed randomness.** A [`Stream`] or a [`Key`] is derived from (seed, purpose, owner), never from creation order,
+//! - **Keyed randomness.** A `Stream` or a `Key` is derived from (seed, purpose, owner), never from creation order,
 //!   so adding a draw in one place does not affect any other.
 //! - **A fingerprint.** Every handled event is hashed into one number, which identifies the run.
 //! - **Cheap copies.** All state is plain data and `Clone`, so a clone is a checkpoint.

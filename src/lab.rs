@@ -54,7 +54,7 @@ impl Lab {
     /// A swarm of managers `m1`, `m2`, ... and workers `w1`, `w2`, ..., with seed 0.
     ///
     /// # Panics
-    /// If there is no manager, or more than [`MAX_MANAGERS`] managers or [`HOSTS`] hosts.
+    /// If there is no manager, or more than 99 managers or 5,000 hosts.
     pub fn new(managers: usize, workers: usize) -> Self {
         Self::with_seed(managers, workers, 0)
     }

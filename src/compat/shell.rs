@@ -72,7 +72,7 @@ pub fn is_reading(list: &List) -> bool {
 }
 
 impl Session {
-    /// Submits lines that [`parse`] has accepted. Only `text` is used.
+    /// Submits lines that `shell::parse` has accepted. Only `text` is used.
     #[deprecated(note = "use `type_lines`")]
     pub fn begin(&mut self, id: TerminalId, text: &str, _parsed: Arc<List>) {
         self.submit(id, text);

@@ -63,9 +63,9 @@ pub trait EventQueue: Clone {
 /// The queue implementation that a kernel uses. It affects only speed.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum QueueKind {
-    /// [`Heap`]: the simpler one.
+    /// A binary heap: the simpler one.
     Heap,
-    /// [`Wheel`]: the faster one.
+    /// A timing wheel: the faster one.
     #[default]
     Wheel,
 }
