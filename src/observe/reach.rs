@@ -150,7 +150,7 @@ pub(crate) fn outcome_text(outcome: &Outcome) -> Text {
 ///
 /// There is no such request.
 pub fn request(world: &World, number: Option<&str>) -> Result<String, String> {
-    why::explanation::rendered(why::explain_request(world, number), Locale::ENGLISH)
+    why::rendered(why::explain_request(world, number), Locale::ENGLISH)
 }
 
 /// A short container id, for telling apart containers with the same name.

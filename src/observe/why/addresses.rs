@@ -3,8 +3,8 @@
 //! Source: control-plane.md §4 (a task stays new until it has its addresses, and prepares until its node's load balancer has
 //! one).
 
-use super::History;
 use super::explanation::{Explanation, Line};
+use super::history::History;
 use super::subject::Subject;
 use crate::engine::Duration;
 use crate::i18n::{Text, ToText, t};

@@ -7,10 +7,12 @@
 //! Source: control-plane.md §2.1 (table of images that cannot be pulled).
 
 use super::cause::{image_of, service_record_for_task};
+use super::chain::is_container_of;
 use super::describe::with_reason;
 use super::explanation::Line;
 use super::faults::FaultTarget;
-use super::{History, collapse_restarts, is_container_of};
+use super::history::History;
+use super::render::collapse_restarts;
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::swarm::daemon::engine::Container;

@@ -5,8 +5,9 @@
 //! marked down leads to the fault that stopped its heartbeats. Among several candidates, the cause is the newest one
 //! that concerns the same node, task or service, never one that is merely simultaneous.
 
+use super::chain::{is_container_of, is_start_request, is_unassigned_start_request, waits_for_node};
+use super::history::History;
 use super::subject::Subject;
-use super::{History, is_container_of, is_start_request, is_unassigned_start_request, waits_for_node};
 use crate::engine::{Duration, EventId, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Id, Mode, NodeState, TaskKey, TaskState, UpdateState};

@@ -1,6 +1,7 @@
 //! Finds the cause of a container's start or exit, and the host fault or boot behind a task that ended with its host.
 
-use super::{History, is_container_of, is_start_request};
+use super::chain::{is_container_of, is_start_request};
+use super::history::History;
 use crate::net::HostId;
 use crate::swarm::object::TaskState;
 use crate::swarm::world::Fault;

@@ -3,8 +3,8 @@
 //! The event log prints the same records as headlines ([`events`](crate::observe::events)); the two share their reasons.
 //! Tasks are named as in `docker service ps`.
 
-use super::History;
 use super::explanation::state_name;
+use super::history::History;
 use super::subject::Subject;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};

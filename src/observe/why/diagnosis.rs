@@ -10,6 +10,7 @@ mod candidate;
 mod caution;
 mod change;
 mod checking;
+mod clients;
 mod command;
 mod configuration;
 mod context;
@@ -23,6 +24,7 @@ mod finding;
 mod flags;
 pub(crate) mod focus;
 mod focused;
+mod forecast;
 mod gap;
 mod group;
 mod harm;
@@ -36,6 +38,8 @@ mod node;
 mod obeyed;
 mod overload;
 mod overview;
+mod packet;
+mod part;
 mod partition;
 mod ping;
 mod placement;
@@ -43,6 +47,7 @@ mod plan;
 mod ports;
 mod proxy;
 mod query;
+mod question;
 mod quorum;
 mod ranking;
 mod reading;
@@ -60,48 +65,26 @@ mod status;
 mod storage;
 mod timeout;
 mod trial;
+mod unarrived;
 mod update;
 mod verdict;
 mod waiting;
 
 pub(crate) use answer::{evidence_only, without_repair};
 pub(crate) use context::Command;
-pub(crate) use trial::{Abort, Sandbox};
+pub(crate) use question::{Abort, Question, Sandbox};
 
+use super::explanation::{Error, Explanation};
 use super::subject::Subject;
-use super::{Error, Explanation};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
-use crate::swarm::object::Task;
-use crate::swarm::world::World;
+use crate::shell::quote;
+use crate::swarm::object::{Service, Task};
 use crate::swarm::world::swarms::Swarm;
 use answer::Answer;
 use assessment::Assessment;
 use context::Context;
-use finding::{Finding, Severity, argument, message_id};
-use focus::Focus;
-
-/// The situation in which a question is asked.
-#[derive(Clone, Copy)]
-pub(crate) struct Question<'a> {
-    pub(crate) focus: &'a Focus,
-    pub(crate) world: &'a World,
-    /// The host on which a suggested command will be typed.
-    pub(crate) here: HostId,
-    /// The completed commands, oldest first.
-    pub(crate) commands: &'a [Command<'a>],
-    /// The ports that `ufw` has closed, each with the rule that opens it.
-    pub(crate) ufw: &'a [(HostId, u16, String)],
-    /// The lab on whose copies commands are tried. Without it, an answer has the untried command of its rule.
-    pub(crate) lab: Option<&'a dyn Sandbox>,
-}
-
-impl<'a> Question<'a> {
-    /// A question about a world alone, whose answer tries nothing.
-    fn about(world: &'a World) -> Self {
-        Self { focus: &focus::EVERYTHING, world, here: HostId(0), commands: &[], ufw: &[], lab: None }
-    }
-}
+use finding::{Finding, Severity, argument, message_id, some_of};
 
 /// An answer for each subject of the question's focus that something explains, with its argument of `why`.
 pub(crate) fn answer_focus(question: &Question<'_>, events: focused::Events<'_>) -> Vec<(String, Explanation)> {
@@ -215,7 +198,7 @@ fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, E
     if let Some(index) = command::last_failed(cx).filter(|_| name == "last") {
         return Ok(answer.of(vec![command::diagnose(cx, index)]));
     }
-    let of_stack = stack::diagnose(cx, assessment, name);
+    let of_stack = diagnose_stack(cx, assessment, name);
     let kinds = [network::diagnose, storage::diagnose_volume, storage::diagnose_file, exit::diagnose];
     if let Some(findings) = of_stack.or_else(|| kinds.iter().find_map(|diagnose| diagnose(cx, name))) {
         return Ok(answer.of(command::refused(cx, &[name]).into_iter().chain(findings).collect()));
@@ -229,6 +212,18 @@ fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, E
         (None, Some(full)) => Error(t!(why_unknown_subject, name, hint = t!(why_did_you_mean, name = full))),
         (None, None) => unknown_subject(name, events),
     })
+}
+
+/// Diagnoses the stack with this name. `None` if it has no services.
+fn diagnose_stack(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Option<Vec<Finding>> {
+    let services: Vec<&Service> = cx.services().filter(|service| stack::of(service) == Some(name)).collect();
+    let mut found: Vec<Finding> =
+        services.iter().flat_map(|service| assessment.of_service(cx, service.name())).collect();
+    if found.is_empty() {
+        let status = t!(cause_stack_status, stack = name, services = some_of(services.iter().map(|each| each.name())));
+        found.push(Finding::note(status).run(cx.manager(&format!("docker stack ps {}", quote(name)))));
+    }
+    (!services.is_empty()).then_some(found)
 }
 
 /// The error of `why --events`, without its shorter list of subjects.

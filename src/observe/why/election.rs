@@ -4,9 +4,9 @@
 //!
 //! Source: raft-and-security.md §2 (votes), §8 (how an agent chooses a manager).
 
-use super::History;
 use super::explanation::Explanation;
 use super::faults::between;
+use super::history::History;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;

@@ -5,7 +5,7 @@ pub use crate::compat::english::{Step, way_back};
 
 #[doc(hidden)]
 pub use self::direct_effects as led_to;
-use super::History;
+use super::history::History;
 use crate::engine::{EventId, Time};
 use crate::i18n::Text;
 use crate::swarm::world::World;

@@ -1,9 +1,7 @@
 //! The output of `why` as data: messages that have not been localised or wrapped yet.
 
-use super::layout;
 use crate::engine::Time;
 use crate::i18n::{Locale, Text, ToText, t};
-use std::fmt;
 
 /// The output of `why`. `Display` renders it in English.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -100,20 +98,6 @@ impl Explanation {
         self.lines.drain(..heading.unwrap_or(0));
     }
 
-    /// Renders the explanation for a terminal of 80 columns. Every line ends with a newline.
-    pub fn render(&self, locale: Locale) -> String {
-        self.render_for(locale, None)
-    }
-
-    /// Like [`Self::render`], for a terminal of this width.
-    pub(crate) fn render_for(&self, locale: Locale, width: Option<u16>) -> String {
-        layout::render(
-            &self.lines,
-            locale,
-            width.map_or(layout::WIDTH, |width| usize::from(width).max(layout::MIN_WIDTH)),
-        )
-    }
-
     /// What the explanation states, independent of its wording: one fact per paragraph (`note`), link in a chain of causes
     /// (`link`), contributing event (`aside`), table row (`row`), quoted line (`quote`) and suggested command (`next`),
     /// in order.
@@ -162,12 +146,6 @@ impl Explanation {
 impl From<Text> for Explanation {
     fn from(headline: Text) -> Self {
         Self { lines: vec![Line::Note(headline)] }
-    }
-}
-
-impl fmt::Display for Explanation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.render(Locale::ENGLISH))
     }
 }
 
@@ -225,11 +203,6 @@ impl Error {
     pub fn facts(&self) -> Vec<Fact> {
         Fact::of(&self.0)
     }
-}
-
-/// Renders either outcome, for the functions that return strings.
-pub(crate) fn rendered(result: Result<Explanation, Error>, locale: Locale) -> Result<String, String> {
-    result.map(|explanation| explanation.render(locale)).map_err(|error| error.render(locale))
 }
 
 /// A state from the Engine API (`running`), capitalised as the Docker CLI prints it.

@@ -6,7 +6,7 @@
 //!
 //! Faults are interpreted from their [`Fault`] values, never from the command text.
 
-use super::History;
+use super::history::History;
 use crate::engine::{Duration, Time};
 use crate::net::{HostId, Quality};
 use crate::observe::WorldView;

@@ -2,9 +2,9 @@
 //!
 //! Source: raft-and-security.md (locked managers, certificates that have expired).
 
-use super::History;
 use super::explanation::Explanation;
 use super::faults::FaultTarget;
+use super::history::History;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::net::HostId;

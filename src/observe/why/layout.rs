@@ -2,19 +2,43 @@
 //!
 //! The legacy locale also keeps the line breaks of release 0.1.0, because a scenario may match on a whole line.
 
-use super::explanation::Line;
+use super::explanation::{Error, Explanation, Line};
 use crate::engine::Time;
 use crate::i18n::{Locale, Text, aligned};
+use std::fmt;
 use unicode_width::UnicodeWidthStr;
 
 /// The terminal width that explanations are wrapped to.
 pub(super) const WIDTH: usize = 80;
 /// The width below which nested tables no longer fit.
-pub(super) const MIN_WIDTH: usize = 48;
+const MIN_WIDTH: usize = 48;
 /// The narrowest last column of a table that is wrapped in place.
 const MIN_COLUMN: usize = 30;
 
-pub(super) fn render(lines: &[Line], locale: Locale, width: usize) -> String {
+impl Explanation {
+    /// Renders the explanation for a terminal of 80 columns. Every line ends with a newline.
+    pub fn render(&self, locale: Locale) -> String {
+        self.render_for(locale, None)
+    }
+
+    /// Like [`Self::render`], for a terminal of this width.
+    pub(crate) fn render_for(&self, locale: Locale, width: Option<u16>) -> String {
+        render(&self.lines, locale, width.map_or(WIDTH, |width| usize::from(width).max(MIN_WIDTH)))
+    }
+}
+
+impl fmt::Display for Explanation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.render(Locale::ENGLISH))
+    }
+}
+
+/// Renders either outcome, for the functions that return strings.
+pub(crate) fn rendered(result: Result<Explanation, Error>, locale: Locale) -> Result<String, String> {
+    result.map(|explanation| explanation.render(locale)).map_err(|error| error.render(locale))
+}
+
+fn render(lines: &[Line], locale: Locale, width: usize) -> String {
     let legacy = locale == Locale::LEGACY;
     let timed = |at: Option<Time>, text| {
         paragraph(&format!("  {:>12}  ", at.map(|at| at.to_string()).unwrap_or_default()), text, locale, width)

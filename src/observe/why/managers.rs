@@ -1,9 +1,9 @@
 //! Causes of elections, quorum loss and changes of Raft membership.
 
-use super::History;
 use super::election::{several_leaders, taking_over};
 use super::explanation::{Explanation, Line};
 use super::faults::{FaultTarget, between, towards};
+use super::history::History;
 use super::subject::Subject;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};

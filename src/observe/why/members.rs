@@ -1,6 +1,6 @@
 //! Reconstructs the members of the Raft cluster at a position in the trace, which names only their hosts.
 
-use super::History;
+use super::history::History;
 use crate::net::HostId;
 use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;

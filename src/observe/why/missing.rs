@@ -1,7 +1,9 @@
 //! The tasks of a service that should run but do not. Each distinct cause is reported once.
 
+use super::chain::{is_container_of, is_unassigned_start_request};
 use super::explanation::Explanation;
-use super::{History, is_container_of, is_unassigned_start_request, replicas};
+use super::history::History;
+use super::replicas;
 use crate::i18n::t;
 use crate::observe::WorldView;
 use crate::swarm::object::{Id, Task, TaskKey, TaskState};

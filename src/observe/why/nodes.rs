@@ -2,10 +2,12 @@
 //!
 //! Source: control-plane.md §7.7 (heartbeats, what a new leader does).
 
+use super::chain::waits_for_node;
 use super::explanation::{Explanation, Line};
 use super::faults::{FaultTarget, between};
+use super::history::History;
+use super::scheduling::RejectedNode;
 use super::subject::Subject;
-use super::{History, RejectedNode, waits_for_node};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::net::HostId;

@@ -4,10 +4,10 @@
 //!
 //! Source: control-plane.md §2.1 (image that cannot be pulled), §4 (allocator), §5 (restart delays), §6.4.
 
-use super::History;
 use super::addresses::describe_address_problem;
 use super::explanation::state_name;
 use super::faults::FaultTarget;
+use super::history::History;
 use super::rollout::{self, update_wait_note};
 use crate::engine::Time;
 use crate::i18n::{Text, ToText, t};

@@ -1,7 +1,7 @@
 //! Host port conflicts with standalone containers, which the scheduler does not know about.
 
-use super::History;
 use super::explanation::Line;
+use super::history::History;
 use crate::i18n::t;
 use crate::swarm::world::record::TraceEvent;
 

@@ -1,6 +1,6 @@
 //! A task's place in the scheduler's queue, and the tasks that overtook it.
 
-use super::History;
+use super::history::History;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::{WorldView, queue};

@@ -1,8 +1,7 @@
 //! Removed services and slots, and containers that outlive them.
 
-use super::History;
-use super::explanation::Explanation;
-use super::explanation::state_name;
+use super::explanation::{Explanation, state_name};
+use super::history::History;
 use super::subject::Subject;
 use crate::engine::{Duration, Time};
 use crate::i18n::t;

@@ -1,8 +1,8 @@
 //! Turns a chain of causes into lines of an explanation. Of repeated restarts, only the newest and the first are shown.
 
-use super::History;
 use super::describe::with_reason;
 use super::explanation::{Explanation, Line};
+use super::history::History;
 use super::subject::Subject;
 use crate::engine::Record;
 use crate::i18n::t;

@@ -1,8 +1,7 @@
 //! Explains a replaced task that is named by its ID: a `\_` row of `docker service ps`.
 
-use super::History;
-use super::explanation::state_name;
-use super::explanation::{Explanation, error_suffix, on_node};
+use super::explanation::{Explanation, error_suffix, on_node, state_name};
+use super::history::History;
 use super::subject::Subject;
 use crate::i18n::t;
 use crate::observe::words::docker_name;

@@ -3,10 +3,9 @@
 //!
 //! Source: control-plane.md §2.6 (what is counted), §4.3 (jobs).
 
-use super::History;
 use super::addresses::describe_address_problem;
-use super::explanation::state_name;
-use super::explanation::{Explanation, Line};
+use super::explanation::{Explanation, Line, state_name};
+use super::history::History;
 use super::pending::{job_awaits_node_note, no_restart_reason, no_retry_note, waiting_note};
 use super::rollout::update_wait_note;
 use crate::i18n::{Text, ToText, t};

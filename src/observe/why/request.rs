@@ -3,9 +3,9 @@
 #[allow(deprecated)]
 pub use crate::compat::english::{nameless, origin};
 
-use super::History;
 use super::explanation::Explanation;
 use super::faults::FaultTarget;
+use super::history::History;
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::net::HostId;

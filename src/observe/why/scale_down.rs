@@ -6,14 +6,13 @@
 //!
 //! Source: control-plane.md §4.1 "Scale-down order"; `orchestrator/slot.rs`.
 
-use super::History;
 use super::explanation::{Explanation, Line};
+use super::history::History;
 use crate::i18n::{Text, ToText, t};
-use std::collections::{BTreeMap, BTreeSet};
-
 use crate::swarm::object::{Mode, TaskKey, TaskState};
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::record::TraceEvent;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// With more slots than this, only those near the cut-off and near the requested slot are shown.
 const MAX_ROWS: usize = 24;

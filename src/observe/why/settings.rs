@@ -1,8 +1,8 @@
 //! Traces a failure to the service setting that causes it, and to the command that set it. That command may be older than the
 //! one that created the task.
 
-use super::History;
 use super::explanation::Explanation;
+use super::history::History;
 use crate::i18n::{Text, t};
 use crate::swarm::api;
 use crate::swarm::object::{TaskState, UpdateState};

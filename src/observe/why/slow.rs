@@ -4,8 +4,9 @@
 
 use super::blame::{SLOW_THRESHOLD, is_of_image};
 use super::cause::image_of;
+use super::chain::is_container_of;
 use super::explanation::Line;
-use super::{History, is_container_of};
+use super::history::History;
 use crate::engine::Duration;
 use crate::swarm::daemon::image::ImageBehaviour;
 use crate::swarm::daemon::registry::CallPurpose;

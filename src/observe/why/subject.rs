@@ -4,10 +4,11 @@
 //! of a replicated job). Node names are accepted too. Output uses the names that `docker service ps` shows
 //! (control-plane.md §2.5, cli.md).
 
-use super::explanation::state_name;
-use super::explanation::{Explanation, Line, error_suffix, on_node};
+use super::chain::is_unassigned_start_request;
+use super::explanation::{Explanation, Line, error_suffix, on_node, state_name};
+use super::history::History;
 use super::unknown::unknown_subject_error;
-use super::{History, is_unassigned_start_request, pending, replicas};
+use super::{pending, replicas};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, ToText, t};
 use crate::observe::words::docker_name;

@@ -1,6 +1,6 @@
 //! Errors for names that `why` cannot explain.
 
-use super::History;
+use super::history::History;
 use super::subject::Subject;
 use crate::i18n::{Text, t};
 use crate::observe::{WorldView, nearest};

@@ -4,8 +4,8 @@
 //!
 //! Source: control-plane.md §6.4.
 
-use super::History;
 use super::explanation::Explanation;
+use super::history::History;
 use crate::i18n::t;
 use crate::observe::release;
 use crate::swarm::object::UpdateState;

@@ -3,8 +3,8 @@
 //! A chain has one cause per event, but overlapping faults also act together and indirectly: one decides which manager is
 //! the leader when another strikes, or causes the write that a full disk rejects. The trace does not show that.
 
-use super::History;
 use super::explanation::{Explanation, Fact};
+use super::history::History;
 use super::subject::Subject;
 use crate::engine::Time;
 use crate::i18n::t;

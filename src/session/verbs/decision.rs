@@ -30,7 +30,7 @@ impl Session {
     ///
     /// The name is unknown, or the trace has no record of it.
     pub fn why(&self, subject: &str) -> Result<String, String> {
-        why::explanation::rendered(self.explain(subject), Locale::ENGLISH)
+        why::rendered(self.explain(subject), Locale::ENGLISH)
     }
 
     /// The chain of events behind a task (`web.1`, or its ID), a service, a node, `leader` or `request [NUMBER]`.

@@ -1,18 +1,17 @@
 //! Arranges findings into an answer: the most serious in three parts, and the others as a list.
 
-use super::assessment::{Assessment, Entry, Level};
+use super::assessment::{Assessment, Entry};
 use super::context::Context;
-use super::finding::{Alternative, Finding, Severity, argument, message_id, shortened, some_of};
-use super::harm::Part;
-use super::release::{self, Forecast};
+use super::finding::{Alternative, Finding, Level, Severity, argument, message_id, shortened, some_of};
+use super::forecast::Forecast;
+use super::part::Part;
 use super::repair::{self, Advised};
-use super::{caution, group, membership, plan, query, stack};
+use super::{caution, group, membership, plan, query, release, stack};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::observe::faults::{ActiveFault, FaultId};
-use crate::observe::why::Explanation;
 use crate::observe::why::election::several_leaders;
-use crate::observe::why::explanation::Line;
+use crate::observe::why::explanation::{Explanation, Line};
 use crate::shell::quote;
 use std::collections::{BTreeMap, BTreeSet};
 

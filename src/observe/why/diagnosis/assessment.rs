@@ -2,14 +2,15 @@
 //! and the HTML report show it.
 
 use super::context::Context;
+pub(crate) use super::finding::Level;
 use super::finding::{Finding, Severity, argument, message_id};
-use super::harm::{Part, Parts};
-use super::replicas::Replicas;
+use super::part::{Part, Parts};
+use super::question::Question;
+use super::replicas::{self, Replicas};
 use super::status::{self, ServiceStatus, Serving};
 pub(crate) use super::verdict::{Tone, Verdict};
 use super::{
-    Question, command, configuration, failure, link, membership, network, node, ports, proxy, quorum, ranking,
-    replicas, request, service,
+    command, configuration, failure, link, membership, network, node, ports, proxy, quorum, ranking, request, service,
 };
 use crate::i18n::{Text, t};
 use crate::net::Quality;
@@ -21,44 +22,6 @@ use std::cmp::Reverse;
 
 /// Maximum number of services whose failed probe is explained. Each takes a copy of the world.
 const MAX_PROBED: usize = 4;
-
-/// How much harm a swarm suffers, least first. It ranks the findings; people are shown the two verdicts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Level {
-    /// Nothing is failing, and nothing shows a sign that it will.
-    Healthy,
-    /// Swarm is on its way to the desired state, and nothing is in the way.
-    Changing,
-    /// The services run, but a node, a link or a setting is at fault.
-    AtRisk,
-    /// A service fails in part, or the managers have no leader.
-    Degraded,
-    /// The quorum is lost, or a service has no running task.
-    Down,
-}
-
-impl Level {
-    /// A name that is the same in every language.
-    pub(crate) fn as_str(self) -> &'static str {
-        match self {
-            Self::Healthy => "healthy",
-            Self::Changing => "changing",
-            Self::AtRisk => "at-risk",
-            Self::Degraded => "degraded",
-            Self::Down => "down",
-        }
-    }
-
-    pub(crate) fn label(self) -> Text {
-        match self {
-            Self::Healthy => t!(assessment_healthy),
-            Self::Changing => t!(assessment_changing),
-            Self::AtRisk => t!(assessment_at_risk),
-            Self::Degraded => t!(assessment_degraded),
-            Self::Down => t!(assessment_down),
-        }
-    }
-}
 
 /// What a finding is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,12 +1,12 @@
 //! The repairs that are worth a trial: those of the findings, and the reversals of recent edits and of the faults in force.
 
-use super::assessment::{Assessment, Level};
+use super::assessment::Assessment;
 use super::context::Context;
-use super::finding::{Finding, Severity};
+use super::finding::{Finding, Level, Severity};
 use super::focus::Aspect;
-use super::harm::{Part, Parts};
+use super::part::{Part, Parts};
 use super::trial::Trials;
-use super::{caution, change, data, release, update};
+use super::{caution, change, data, unarrived, update};
 use crate::i18n::{Text, t};
 use crate::observe::faults::{self, FaultId, FaultKind};
 use crate::swarm::object::Service;
@@ -100,7 +100,7 @@ impl<'a> Candidate<'a> {
             return None;
         }
         let command = update::way_back(cx, service)?;
-        let causes = Vec::from_iter(release::diagnosed(cx, service, cx.release(service)?));
+        let causes = Vec::from_iter(unarrived::diagnosed(cx, service, cx.release(service)?));
         let candidate = Self::new(command, Some(t!(next_rollback)), causes);
         Some(Self { disruption: Disruption::Reversal, ..candidate })
     }

@@ -3,11 +3,12 @@
 use super::assessment::Assessment;
 use super::candidate::{self, Candidate};
 use super::finding::{Finding, shortened};
-use super::harm::{Part, Parts};
+use super::part::{Part, Parts};
+use super::question::Abort;
 use super::reading::{names, unrepaired};
 use super::repair::Advised;
 use super::search::Search;
-use super::trial::{Abort, Trial, Trials};
+use super::trial::{Trial, Trials};
 use super::{plan, update};
 use crate::engine::Duration;
 use crate::i18n::t;

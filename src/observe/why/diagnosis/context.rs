@@ -3,14 +3,14 @@
 use super::finding::Finding;
 use super::focus::Focus;
 use super::partition::Partition;
-use super::{Question, Sandbox};
+use super::question::{Question, Sandbox};
 use crate::docker::Awaited;
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::observe::faults::{self, ActiveFault, PoorLinks};
 use crate::observe::release::{Progress, Release, Rollout};
 use crate::observe::serving;
-use crate::observe::why::History;
+use crate::observe::why::history::History;
 use crate::shell::quote;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::health::Health;

@@ -1,15 +1,17 @@
 //! What a rule reports.
 
-use super::assessment::Level;
 use super::context::Context;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
-use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
+use crate::observe::faults::{ActiveFault, FaultId, FaultKind, LinkSet};
 use crate::observe::why::explanation::Line;
 use crate::swarm::object::Service;
+use crate::swarm::world::Host;
 
 /// Maximum number of characters that are quoted from a line.
 const MAX_QUOTED: usize = 300;
+/// Maximum number of links of a finding that keep the sentence of earlier releases.
+const MAX_SENTENCES: usize = 64;
 
 /// How serious a finding is, most serious first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,6 +26,44 @@ pub(super) enum Severity {
     Note,
     /// The state of an object in which no rule finds anything.
     Status,
+}
+
+/// How much harm a swarm suffers, least first. It ranks the findings; people are shown the two verdicts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Level {
+    /// Nothing is failing, and nothing shows a sign that it will.
+    Healthy,
+    /// Swarm is on its way to the desired state, and nothing is in the way.
+    Changing,
+    /// The services run, but a node, a link or a setting is at fault.
+    AtRisk,
+    /// A service fails in part, or the managers have no leader.
+    Degraded,
+    /// The quorum is lost, or a service has no running task.
+    Down,
+}
+
+impl Level {
+    /// A name that is the same in every language.
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Self::Healthy => "healthy",
+            Self::Changing => "changing",
+            Self::AtRisk => "at-risk",
+            Self::Degraded => "degraded",
+            Self::Down => "down",
+        }
+    }
+
+    pub(crate) fn label(self) -> Text {
+        match self {
+            Self::Healthy => t!(assessment_healthy),
+            Self::Changing => t!(assessment_changing),
+            Self::AtRisk => t!(assessment_at_risk),
+            Self::Degraded => t!(assessment_degraded),
+            Self::Down => t!(assessment_down),
+        }
+    }
 }
 
 /// A cause, its evidence and its repair. Trials choose among findings, and never give one the command of another.
@@ -235,7 +275,21 @@ impl Finding {
 
     /// The lead and the cause.
     pub(super) fn summary(&self) -> Text {
-        Text::join(self.lead.iter().chain([&super::group::sentence(self)]), " ")
+        Text::join(self.lead.iter().chain([&cause_for_all_hosts(self)]), " ")
+    }
+}
+
+/// The cause of a finding, for all its hosts.
+fn cause_for_all_hosts(finding: &Finding) -> Text {
+    let others = finding.other_hosts.iter().map(|(name, _)| name.clone());
+    let causes = finding.other_hosts.iter().map(|(_, cause)| cause);
+    let each = Text::join(std::iter::once(&finding.cause).chain(causes), "\n");
+    match argument(&finding.cause, "node") {
+        _ if finding.other_hosts.is_empty() => finding.cause.clone(),
+        Some(first) if finding.is("cause_powered_off") => {
+            t!(cause_hosts_off, each, nodes = some_of(std::iter::once(first.to_string()).chain(others)))
+        }
+        _ => Text::join([&finding.cause, &t!(answer_same_on_hosts, each, nodes = some_of(others))], " "),
     }
 }
 
@@ -277,4 +331,10 @@ pub(super) fn some_texts(names: &[Text]) -> Text {
         1..=4 => Text::list(names),
         all => t!(why_and_more, names = Text::join(&names[..3], ", "), count = all - 3),
     }
+}
+
+/// A sentence for each link, the lower host first. Checks that were written for earlier releases match those.
+pub(super) fn link_sentences(cx: &Context<'_>, links: &LinkSet, sentence: impl Fn(&Host, &Host) -> Text) -> Text {
+    let pairs = links.pairs(cx.world.hosts().len()).into_iter().take(MAX_SENTENCES);
+    Text::join(pairs.map(|(a, b)| sentence(cx.world.host(a.min(b)), cx.world.host(a.max(b)))), "\n")
 }

@@ -1,19 +1,18 @@
 //! Answers a question that has a [focus](super::focus), with only the findings that bear on it.
 
 use super::answer::Answer;
-use super::assessment::{self, Assessment, Level, Tone};
+use super::assessment::{self, Assessment, Tone};
 use super::context::Context;
-use super::finding::{Finding, Severity, argument, message_id};
+use super::finding::{Finding, Level, Severity, argument, message_id};
 use super::focus::{Aspect, Subject};
-use super::replicas::Replicas;
+use super::replicas::{self, Replicas};
 use super::{
     change, command, configuration, eviction, failure, gap, image, latency, names, node, obeyed, overview, placement,
-    ports, replicas, service, storage, subject_findings, update,
+    ports, service, storage, subject_findings, update,
 };
 use crate::i18n::t;
-use crate::observe::why::explanation::Line;
+use crate::observe::why::explanation::{Error, Explanation, Line};
 use crate::observe::why::subject::Subject as Object;
-use crate::observe::why::{Error, Explanation};
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::object::{Mode, Service, TaskState};
 use crate::swarm::requests::RequestDetails;

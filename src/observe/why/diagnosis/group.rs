@@ -1,9 +1,9 @@
 //! Makes one finding, with one command, of the same fault on several hosts.
 
-use super::assessment::{Assessment, Entry, Level, Topic};
+use super::assessment::{Assessment, Entry, Topic};
 use super::context::Context;
-use super::finding::{Finding, argument, message_id, some_of};
-use crate::i18n::{Text, t};
+use super::finding::{Level, argument, message_id};
+use crate::i18n::Text;
 
 /// Extends an entry to the other hosts that have its fault.
 pub(super) fn with_other_hosts(cx: &Context<'_>, assessment: &Assessment, entry: &Entry) -> Entry {
@@ -47,20 +47,6 @@ fn is_alike(first: &Entry, other: &Entry) -> bool {
         && names_one_host
         && argument(cause, "node").is_some_and(|host| host.to_string() == other.subject)
         && arguments.iter().all(|(name, value)| *name == "node" || argument(cause, name) == Some(value))
-}
-
-/// The cause of a finding, for all its hosts.
-pub(super) fn sentence(finding: &Finding) -> Text {
-    let others = finding.other_hosts.iter().map(|(name, _)| name.clone());
-    let causes = finding.other_hosts.iter().map(|(_, cause)| cause);
-    let each = Text::join(std::iter::once(&finding.cause).chain(causes), "\n");
-    match argument(&finding.cause, "node") {
-        _ if finding.other_hosts.is_empty() => finding.cause.clone(),
-        Some(first) if finding.is("cause_powered_off") => {
-            t!(cause_hosts_off, each, nodes = some_of(std::iter::once(first.to_string()).chain(others)))
-        }
-        _ => Text::join([&finding.cause, &t!(answer_same_on_hosts, each, nodes = some_of(others))], " "),
-    }
 }
 
 /// Writes `boot w1; boot w2` as `boot w1 w2`. Only an answer does, because the search compares single commands.

@@ -1,58 +1,18 @@
 //! What a trial is judged by: the two verdicts, the services' tasks, the user's requests and the data in volumes.
 
+use super::clients::external_requests;
 use super::context::Context;
-use super::data;
 use super::finding::Severity;
+use super::part::{Part, Parts};
 use super::status::{self, ServiceStatus, Serving};
 use super::verdict::accepts_writes;
-use super::{command, ports, proxy, replicas, service};
+use super::{command, data, ports, proxy, replicas, service};
 use crate::net::HostId;
 use crate::observe::storage::{DataMount, Scope};
-use crate::swarm::network::path::RequestSource;
 use crate::swarm::object::{Mode, Service};
-use crate::swarm::requests::table::SentRequest;
 use crate::swarm::world::{Probe, ProbeResult, Prober};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-
-/// Something that can be harmed.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Part {
-    ControlPlane,
-    /// A link keeps going down, so a survey that finds no other harm proves nothing.
-    FlappingLink,
-    /// What the clients of a service get.
-    Clients(Arc<str>),
-    /// Whether a service has its tasks, and keeps them.
-    Tasks(Arc<str>),
-    /// The user's requests to a port.
-    Requests(u16),
-    /// The files that a service has written to volumes.
-    Data(Arc<str>),
-}
-
-pub(super) type Parts = BTreeSet<Part>;
-
-impl Part {
-    pub(super) fn of_service(name: &str) -> [Self; 2] {
-        [Self::Clients(name.into()), Self::Tasks(name.into())]
-    }
-
-    pub(super) fn service(&self) -> Option<&Arc<str>> {
-        match self {
-            Self::Clients(name) | Self::Tasks(name) | Self::Data(name) => Some(name),
-            Self::ControlPlane | Self::FlappingLink | Self::Requests(_) => None,
-        }
-    }
-
-    pub(super) fn is_data(&self) -> bool {
-        matches!(self, Self::Data(_))
-    }
-
-    pub(super) fn affects_clients(&self) -> bool {
-        matches!(self, Self::Clients(_) | Self::Requests(_))
-    }
-}
 
 /// The parts that are harmed, each with a degree. A higher degree is worse.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -218,23 +178,4 @@ fn has_task_trouble(cx: &Context<'_>, status: &ServiceStatus) -> bool {
     cx.is_paused(service)
         || replicas::unsettled(cx, service).is_some()
         || service::task_findings(cx, service, &|_| true).iter().any(|finding| finding.severity == Severity::Error)
-}
-
-/// The last request, if it is selected, and one of each running load. A container may be replaced, so its own are left out.
-pub(super) fn external_requests(cx: &Context<'_>, selects: impl Fn(&SentRequest) -> bool) -> Vec<Probe> {
-    let table = cx.world.env.requests();
-    let last = table.last_external.iter().filter(|sent| selects(sent));
-    let last = last.map(|sent| (sent.from, sent.to, &sent.details));
-    let loads = table.loads.values().filter(|load| load.balancer.is_none());
-    let all = last.chain(loads.map(|load| (load.parameters.from, load.parameters.to, &load.details)));
-    all.filter(|(from, ..)| !matches!(from, RequestSource::Container(_)))
-        .map(|(from, to, details)| Probe { from, to, entry: None, details: details.clone() })
-        .collect()
-}
-
-/// Whether clients outside the swarm have sent requests, and each would succeed now.
-pub(super) fn are_clients_served(cx: &Context<'_>) -> bool {
-    let requests = external_requests(cx, |_| true);
-    let mut prober = Prober::new(cx.world);
-    !requests.is_empty() && requests.iter().all(|request| prober.send(request).result != ProbeResult::Failed)
 }

@@ -1,7 +1,7 @@
 //! Rules about the links between the nodes of a swarm. Links that have the same fault share one finding.
 
 use super::context::Context;
-use super::finding::{Finding, Severity};
+use super::finding::{Finding, Severity, link_sentences};
 use super::{network, node};
 use crate::i18n::{Text, t};
 use crate::net::{HostId, Quality};
@@ -12,8 +12,6 @@ use crate::swarm::world::{DaemonState, Host};
 
 /// Maximum number of findings of each kind.
 const MAX_FINDINGS: usize = 8;
-/// Maximum number of links of a finding that keep the sentence of earlier releases.
-const MAX_SENTENCES: usize = 64;
 
 /// The faulty links, or those of one host, each with one of its ends.
 pub(super) fn faults<'a>(cx: &Context<'a>, only: Option<&Host>) -> Vec<(&'a Host, Finding)> {
@@ -49,19 +47,13 @@ fn worker_first<'a>(one: &'a Host, other: &'a Host) -> (&'a Host, &'a Host) {
     if one.manages() && !other.manages() { (other, one) } else { (one, other) }
 }
 
-/// A sentence for each link, the lower host first. Checks that were written for earlier releases match those.
-pub(super) fn sentences(cx: &Context<'_>, links: &LinkSet, sentence: impl Fn(&Host, &Host) -> Text) -> Text {
-    let pairs = links.pairs(cx.world.hosts().len()).into_iter().take(MAX_SENTENCES);
-    Text::join(pairs.map(|(a, b)| sentence(cx.world.host(a.min(b)), cx.world.host(a.max(b)))), "\n")
-}
-
 /// The link between two hosts keeps going down and up.
 pub(super) fn flapping(cx: &Context<'_>, from: &Host, to: &Host) -> Option<Finding> {
     LinkSet::flapping(cx.world).iter().find(|links| links.contains(from.id, to.id)).map(|links| flaps(cx, links))
 }
 
 fn flaps(cx: &Context<'_>, links: &LinkSet) -> Finding {
-    let each = sentences(cx, links, |from, to| t!(one_link_flaps, from = from.name, to = to.name));
+    let each = link_sentences(cx, links, |from, to| t!(one_link_flaps, from = from.name, to = to.name));
     Finding::error(t!(cause_link_flaps, each, links = links.text(cx.world)))
         .naming([FaultId::Links(FaultKind::Flap, links.clone())])
         .advise(t!(next_heal))
@@ -128,7 +120,7 @@ pub(super) fn delaying_heartbeats(cx: &Context<'_>, host: &Host) -> Option<Findi
 }
 
 pub(super) fn finding(cx: &Context<'_>, poor: &PoorLinks) -> Finding {
-    let each = sentences(cx, &poor.links, |one, other| sentence(cx, one, other));
+    let each = link_sentences(cx, &poor.links, |one, other| sentence(cx, one, other));
     let fault = poor.description(cx.world);
     let carries_heartbeats = match &poor.links {
         LinkSet::OfHost(_) => true,

@@ -1,8 +1,7 @@
 //! Rules about joining and leaving the swarm.
 
-use super::assessment::Level;
 use super::context::{Command, Context};
-use super::finding::Finding;
+use super::finding::{Finding, Level};
 use super::{network, node};
 use crate::engine::Duration;
 use crate::i18n::t;

@@ -1,9 +1,8 @@
 //! Rules about overlay networks and the links and firewalls beneath them.
 
-use super::assessment::Level;
 use super::context::Context;
 use super::failure::Failure;
-use super::finding::{Finding, Severity, some_of};
+use super::finding::{Finding, Level, Severity, some_of};
 use super::{link, names, node};
 use crate::i18n::t;
 use crate::observe::faults::{FaultId, PoorLinks};

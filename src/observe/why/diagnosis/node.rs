@@ -1,8 +1,7 @@
 //! Rules about a host and its daemon. `membership` has those about its place in the swarm.
 
-use super::assessment::Level;
 use super::context::Context;
-use super::finding::{Finding, Severity};
+use super::finding::{Finding, Level, Severity};
 use super::{link, membership, network, placement, quorum};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};

@@ -1,17 +1,16 @@
 //! The answer without a subject: the verdicts, one cause with its repair, and a list of the other causes.
 
 use super::answer::{also_found, list, prefixed, three_parts, with_remarks, with_repair};
-use super::assessment::{Assessment, Entry, Level, Tone, Topic, Verdict};
+use super::assessment::{Assessment, Entry, Tone, Topic, Verdict};
 use super::context::Context;
-use super::finding::{Alternative, Finding, Severity, message_id};
+use super::finding::{Alternative, Finding, Level, Severity, message_id};
 use super::group;
-use super::harm::Part;
+use super::part::Part;
 use super::partition::prompt_advice;
 use super::repair::{self, Advised};
 use crate::i18n::{Locale, Text, t};
 use crate::observe::faults::FaultKind;
-use crate::observe::why::Explanation;
-use crate::observe::why::explanation::Line;
+use crate::observe::why::explanation::{Explanation, Line};
 use crate::observe::why::layout::WIDTH;
 use crate::shell::quote;
 use crate::swarm::object::NodeState;

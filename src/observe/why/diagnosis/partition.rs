@@ -1,8 +1,7 @@
 //! A partition of a swarm: its sides, the one with the quorum, and where commands still work.
 
 use super::context::Context;
-use super::finding::{Finding, some_of};
-use super::link;
+use super::finding::{Finding, link_sentences, some_of};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::faults::LinkSet;
@@ -51,7 +50,7 @@ impl Partition {
             sentences.push(t!(partition_no_majority));
         }
         let sides = Text::join(sentences, " ");
-        let each = link::sentences(cx, &LinkSet::Between(topology.sides.clone()), both_directions);
+        let each = link_sentences(cx, &LinkSet::Between(topology.sides.clone()), both_directions);
         let cause = t!(cause_partition, each, count, sides);
         Some(Self { topology, majority, sides, cause })
     }

@@ -2,7 +2,7 @@
 
 use super::context::{Command, Context};
 use super::finding::{Finding, between};
-use super::{network, request};
+use super::{network, packet, request};
 use crate::i18n::t;
 use crate::observe::why::explanation::Line;
 use crate::swarm::daemon::engine::Container;
@@ -43,7 +43,7 @@ pub(super) fn diagnose(cx: &Context<'_>, command: &Command<'_>) -> Option<Findin
             .find_map(|each| network::mtu_too_large(cx, each));
         return Some(mtu.unwrap_or_else(|| Finding::note(t!(cause_ping_recovered, address))));
     }
-    let finding = request::lost_echo(cx, from, address, &steps)?;
+    let finding = packet::lost_echo(cx, from, address, &steps)?;
     let rows = steps.iter().map(|step| vec![step.location.clone(), step.description.clone()]).collect();
     Some(finding.fact(t!(evidence_ping, address)).lines([Line::Path(rows)]))
 }

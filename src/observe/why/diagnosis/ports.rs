@@ -1,8 +1,8 @@
 //! Rules about the ports on which containers listen, and those that services publish.
 
+use super::clients::external_requests;
 use super::context::Context;
 use super::finding::{Finding, Severity, shortened, some_of};
-use super::harm::external_requests;
 use super::{change, dependency, proxy, service};
 use crate::i18n::{Text, t};
 use crate::observe::needs;

@@ -1,8 +1,7 @@
 //! Rules about the managers' quorum.
 
-use super::assessment::Level;
 use super::context::Context;
-use super::finding::{Alternative, Finding, Severity, some_of};
+use super::finding::{Alternative, Finding, Level, Severity, some_of};
 use super::{data, link, membership, network, node};
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;

@@ -1,8 +1,8 @@
 //! The one order of causes, for the banner, `why`, a failed check and a lesson's trial.
 
-use super::assessment::{Entry, Level, Topic};
+use super::assessment::{Entry, Topic};
 use super::context::Context;
-use super::finding::{Finding, Severity, message_id};
+use super::finding::{Finding, Level, Severity, message_id};
 use super::status::{ServiceStatus, Serving};
 use crate::observe::faults::{FaultId, FaultKind};
 use std::collections::BTreeSet;

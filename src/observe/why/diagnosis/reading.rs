@@ -1,7 +1,7 @@
 //! The sentences about the future. Each states what the surveys of a copy found, and from when.
 
 use super::finding::{some_of, some_texts};
-use super::harm::{Part, Parts};
+use super::part::{Part, Parts};
 use super::plan::Plan;
 use super::replicas::Replicas;
 use super::search::Search;

@@ -1,23 +1,19 @@
 //! The sentence that an answer about a problem has for each release that has not arrived: that it is under way, or
 //! its error.
 
-use super::assessment::{Assessment, Level};
+use super::change;
 use super::context::Context;
-use super::finding::{Finding, Severity, argument, message_id, some_of};
-use super::harm::{Part, Parts};
-use super::{change, failure, service};
+use super::finding::{Finding, Level, argument, message_id, some_of};
+use super::forecast::Forecast;
+use super::unarrived::{error, is_update, unarrived};
 use crate::i18n::{Text, t};
 use crate::observe::release::{Release, ReleaseState};
 use crate::observe::why::explanation::Line;
-use crate::swarm::object::{Service, ServiceSpec, TaskState};
+use crate::swarm::object::Service;
 use crate::swarm::world::edits::Edited;
-use std::collections::BTreeMap;
-use std::sync::Arc;
 
 /// Maximum number of releases whose errors an answer adds.
 const MAX_ERRORS: usize = 3;
-/// Maximum number of tasks that are examined for the error of one release.
-const MAX_TASKS: usize = 8;
 
 /// The leads and causes which say that a release has not arrived.
 const STATUSES: [&str; 7] = [
@@ -29,111 +25,6 @@ const STATUSES: [&str; 7] = [
     "cause_update_paused_by",
     "cause_update_waits",
 ];
-
-/// What copies have shown of the updates that are under way and have no error yet.
-#[derive(Clone, Default)]
-pub(super) struct Forecast {
-    /// The specs that no copy has seen fail, by service.
-    open: BTreeMap<Arc<str>, Arc<ServiceSpec>>,
-    errors: BTreeMap<Arc<str>, Text>,
-}
-
-impl Forecast {
-    pub(super) fn new(cx: &Context<'_>) -> Self {
-        let updates = unarrived(cx).filter(|(service, release)| {
-            is_update(*release) && release.state() == ReleaseState::UnderWay && error(cx, service, *release).is_none()
-        });
-        let open = updates.map(|(service, _)| (service.name().clone(), service.spec.clone())).collect();
-        Self { open, errors: BTreeMap::new() }
-    }
-
-    pub(super) fn is_open(&self) -> bool {
-        !self.open.is_empty()
-    }
-
-    /// Whether the update of one of these parts' services has failed on a copy.
-    pub(super) fn has_error(&self, parts: &Parts) -> bool {
-        parts.iter().filter_map(Part::service).any(|name| self.errors.contains_key(name))
-    }
-
-    /// Notes why the tasks of these specs fail on a copy. A fault is not the release's error.
-    pub(super) fn observe(&mut self, copy: &Context<'_>) {
-        for (name, spec) in self.open.clone() {
-            let Some(service) = copy.service(&name) else { continue };
-            let Some(release) = copy.release(service) else { continue };
-            if release.record().is_none_or(|record| record.spec.task.api != spec.task.api) {
-                continue;
-            }
-            // A task may also fail after its update has completed.
-            let late = || service::task_findings(copy, service, &|task| task.spec.api == spec.task.api).into_iter();
-            if let Some(finding) =
-                diagnosed(copy, service, release).filter(is_own_error).or_else(|| late().find(is_own_error))
-            {
-                self.note(&name, finding.cause);
-            }
-        }
-    }
-
-    /// Notes the errors that are new on a copy that was left alone, such as requests that the new tasks refuse.
-    pub(super) fn compare(&mut self, now: &Assessment, later: &Assessment) {
-        for entry in later.ranked.iter().chain(&later.probed) {
-            if is_own_error(&entry.finding) && !now.has(&entry.subject, &entry.finding) {
-                self.note(&entry.subject, entry.finding.cause.clone());
-            }
-        }
-    }
-
-    fn note(&mut self, service: &str, error: Text) {
-        if let Some((name, _)) = self.open.remove_entry(service) {
-            self.errors.insert(name, error);
-        }
-    }
-}
-
-fn is_own_error(finding: &Finding) -> bool {
-    finding.severity == Severity::Error
-        && finding.level != Some(Level::Changing)
-        && finding.faults.is_empty()
-        && !finding.is("cause_last_hop")
-}
-
-fn unarrived<'c, 'a>(cx: &'c Context<'a>) -> impl Iterator<Item = (&'a Service, Release<'a>)> + use<'c, 'a> {
-    let releases = cx.services().filter_map(|service| Some((service, cx.release(service)?)));
-    releases.filter(|(_, release)| release.state() != ReleaseState::Arrived)
-}
-
-/// Whether a release replaces tasks, unlike the creation or the scaling of a service.
-fn is_update(release: Release<'_>) -> bool {
-    let Some(record) = release.record() else { return false };
-    record.replaced.as_ref().is_some_and(|old| old.task.api != record.spec.task.api)
-        || release.state().has_failed()
-        || release.rollout().is_running()
-        || release.has_outdated_task()
-}
-
-/// What the rules say about the task that has stopped a release or holds it up. If a fault ended that one, another may
-/// still show the release's own error.
-pub(super) fn diagnosed(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<Finding> {
-    let tasks = [release.failed_task(cx.world)?].into_iter().chain(release.troubled_tasks());
-    let mut findings = tasks.take(MAX_TASKS).filter_map(|task| match task.status.state {
-        TaskState::Pending => service::task_findings(cx, service, &|other| other.id == task.id).pop(),
-        _ => failure::diagnose(cx, service, task),
-    });
-    findings.find(|finding| finding.severity == Severity::Error)
-}
-
-/// The error of a release, in Docker's words if no rule knows it.
-fn error(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<Text> {
-    if let Some(finding) = diagnosed(cx, service, release) {
-        return Some(finding.cause);
-    }
-    // The rules about placement ask the leader's scheduler.
-    let is_blocked = cx.leader.is_none() && release.failed_task(cx.world)?.status.state == TaskState::Pending;
-    if !release.state().has_failed() && !is_blocked {
-        return None;
-    }
-    Some(t!(answer_sentence, text = release.error(cx.world)?))
-}
 
 /// "The update of web", with its new image or else the settings that it changes.
 fn title(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Text {

@@ -1,15 +1,15 @@
 //! Decides the next step of an answer by trials. The cause and its evidence need none of this.
 
-use super::assessment::{Assessment, Entry, Level, Tone};
+use super::assessment::{Assessment, Entry, Tone};
 use super::candidate::{self, Disruption};
 use super::change::{self, DataAccess};
 use super::checking::{assess, checked, own_candidate};
 use super::context::Context;
-use super::finding::{Alternative, Finding, argument};
-use super::harm::{Part, Parts};
+use super::finding::{Alternative, Finding, Level, argument};
+use super::forecast::Forecast;
+use super::part::{Part, Parts};
 use super::plan::{self, Plan};
 use super::reading::{self, names};
-use super::release::Forecast;
 use super::search::Search;
 use super::status::Serving;
 use super::trial::{Trial, Trials};

@@ -1,8 +1,7 @@
 //! Rules about how many tasks of a service run: too few, too many, or fewer than someone asked for.
 
-use super::assessment::Level;
 use super::context::Context;
-use super::finding::{Finding, Severity, some_of};
+use super::finding::{Finding, Level, Severity, some_of};
 use super::{caution, failure, node, obeyed};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;

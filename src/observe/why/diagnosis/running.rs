@@ -1,8 +1,7 @@
 //! Rules for a task that runs now, but shows a sign that it will not last.
 
-use super::assessment::Level;
 use super::context::Context;
-use super::finding::{Finding, Severity};
+use super::finding::{Finding, Level, Severity};
 use super::{exit, failure, update};
 use crate::engine::Duration;
 use crate::i18n::t;

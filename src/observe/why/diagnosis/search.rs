@@ -3,9 +3,11 @@
 use super::assessment::Assessment;
 use super::candidate::{self, Candidate, Disruption};
 use super::finding::Finding;
-use super::harm::{Harm, Part, Parts};
+use super::harm::Harm;
+use super::part::{Part, Parts};
 use super::plan::{self, Plan, Step, line};
-use super::trial::{Abort, Trial, Trials};
+use super::question::Abort;
+use super::trial::{Trial, Trials};
 use super::{failure, status};
 use crate::engine::Duration;
 use crate::i18n::t;

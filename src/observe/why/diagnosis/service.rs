@@ -1,8 +1,7 @@
 //! Diagnoses a service: finds the tasks that are in trouble, and hands each to the rules for its stage.
 
-use super::assessment::Level;
 use super::context::Context;
-use super::finding::{Finding, Severity, message_id};
+use super::finding::{Finding, Level, Severity, message_id};
 use super::{
     command, configuration, deadlock, exit, failure, network, node, overload, placement, request, running, stack,
     update,

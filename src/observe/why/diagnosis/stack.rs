@@ -1,6 +1,5 @@
 //! Rules about stacks. They compare the services with the last `docker stack deploy` and the files that it read.
 
-use super::assessment::Assessment;
 use super::context::{Command, Context};
 use super::finding::{Finding, between, some_of};
 use super::update::is_same_spec;
@@ -31,18 +30,6 @@ pub(super) fn full_name<'a>(cx: &Context<'a>, name: &str) -> Option<&'a str> {
 
 fn short_name(service: &Service) -> Option<&str> {
     service.name().strip_prefix(of(service)?)?.strip_prefix('_')
-}
-
-/// Diagnoses the stack with this name. `None` if it has no services.
-pub(super) fn diagnose(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Option<Vec<Finding>> {
-    let services: Vec<&Service> = cx.services().filter(|service| of(service) == Some(name)).collect();
-    let mut found: Vec<Finding> =
-        services.iter().flat_map(|service| assessment.of_service(cx, service.name())).collect();
-    if found.is_empty() {
-        let status = t!(cause_stack_status, stack = name, services = some_of(services.iter().map(|each| each.name())));
-        found.push(Finding::note(status).run(cx.manager(&format!("docker stack ps {}", quote(name)))));
-    }
-    (!services.is_empty()).then_some(found)
 }
 
 /// A `docker stack deploy`, with the files on its host as they are now.

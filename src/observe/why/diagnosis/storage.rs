@@ -1,9 +1,8 @@
 //! Rules about volumes, bind mounts, secrets and configs.
 
-use super::assessment::Level;
 use super::context::Context;
 use super::failure::Failure;
-use super::finding::{Finding, Severity, between, shortened, some_of};
+use super::finding::{Finding, Level, Severity, between, shortened, some_of};
 use super::{change, data, node, placement};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};

@@ -2,17 +2,17 @@
 
 use super::assessment::Assessment;
 use super::context::Context;
-use super::harm::{Expected, Harm, Part, Parts};
-use super::release::Forecast;
+use super::forecast::Forecast;
+use super::harm::{Expected, Harm};
+use super::part::{Part, Parts};
+use super::question::{Abort, Sandbox};
 use super::roster::Roster;
-use super::{Question, failure, overload};
-use crate::engine::{Duration, Time};
+use super::{failure, overload};
+use crate::engine::Duration;
 use crate::i18n::{Text, t};
-use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::why::rollout::is_outdated;
 use crate::swarm::object::{Service, TaskState};
-use crate::swarm::world::World;
 use std::cell::{Cell, RefCell};
 
 /// The work that the search for a repair may take, in events. A count, unlike a time limit, keeps the answer deterministic.
@@ -35,29 +35,6 @@ const LOADED_HORIZON: Duration = Duration::from_secs(30);
 const SETTLING: Duration = Duration::from_minutes(4);
 /// How much longer an update may take.
 const OVERTIME: Duration = Duration::from_minutes(7);
-
-/// A lab that can be copied and run.
-pub(crate) trait Sandbox {
-    /// A copy in which no command is running. Its loads send requests only `with_traffic`.
-    fn copy(&self, with_traffic: bool) -> Box<dyn Sandbox>;
-    fn world(&self) -> &World;
-    /// Whether a line only looks or waits.
-    fn is_query(&self, line: &str) -> bool;
-    /// Runs a line in a new terminal, for at most this many events.
-    fn execute(&mut self, host: HostId, line: &str, events: u64) -> Result<(), Abort>;
-    /// Lets time pass, for at most this many events.
-    fn pass(&mut self, until: Time, events: u64) -> Result<(), Abort>;
-    fn with_question(&self, here: HostId, answer: &mut dyn FnMut(&Question<'_>));
-}
-
-/// Why a trial has no result.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Abort {
-    /// A command failed, with this last line.
-    Failed(String),
-    NeedsInput,
-    OutOfBudget,
-}
 
 /// A copy after its commands, and what was seen on it.
 pub(super) struct Trial {

@@ -1,8 +1,7 @@
 //! Rules about updates and rollbacks, and about what they leave undone.
 
-use super::assessment::Level;
 use super::context::Context;
-use super::finding::{Finding, Severity, message_id};
+use super::finding::{Finding, Level, Severity, message_id};
 use super::{change, failure};
 use crate::i18n::t;
 use crate::observe::release::{Progress, Release, ReleaseState};
