@@ -46,7 +46,7 @@ pub(crate) use fields::{LIVE, RELEASE, REQUESTS, USAGE};
 pub use nearest::nearest;
 pub use object::{FieldValue, ObjectList, ObjectRef};
 pub use usage::Usage;
-pub(crate) use why::diagnosis::assessment;
+pub(crate) use why::assessment;
 pub use world::WorldView;
 
 /// A shared immutable string.

@@ -53,7 +53,7 @@ use syntax::Scope;
 
 #[doc(hidden)]
 pub use crate::compat::aliases::predicate::*;
-pub(crate) use crate::observe::why::diagnosis::focus::{Focus, Subject};
+pub(crate) use crate::observe::why::focus::{Focus, Subject};
 pub(crate) use blind_spot::{BlindSpot, BlindSpotKind};
 pub(crate) use claims::Claim;
 pub(crate) use comparison::{Comparator, Comparison, Loads, Operands};

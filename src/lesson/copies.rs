@@ -12,7 +12,7 @@ use super::evaluation::StepView;
 use super::own_swarm::OwnSwarms;
 use crate::net::HostId;
 use crate::observe::WorldView;
-use crate::observe::why::diagnosis::{Abort, Sandbox};
+use crate::observe::why::{Abort, Sandbox};
 use crate::predicate::{Condition, Verdict};
 use crate::session::shell::{check_syntax, lab_command, parse_script};
 use crate::session::{CompletedCommand, Session};

@@ -6,48 +6,23 @@
 //! contributing causes: an image, a registry, or an earlier change of the service. The result is an [`Explanation`], which
 //! `verify` checks by replay and `layout` renders in the reader's language as the last step.
 
-mod addresses;
-mod blame;
-mod cause;
+mod answer;
+pub(crate) mod assessment;
+mod base;
 mod chain;
-mod containers;
-mod describe;
-pub(crate) mod diagnosis;
-mod election;
-pub mod event;
-pub(crate) mod explanation;
-mod faults;
-mod history;
-mod host;
-mod layout;
-mod managers;
-mod members;
-mod missing;
-mod nodes;
-mod path;
-mod pending;
-mod port;
-mod queue;
-mod removed;
-mod render;
-mod replaced;
-mod replicas;
-pub mod request;
-mod rollout;
-mod scale_down;
-mod scheduling;
-mod settings;
-mod slow;
-mod subject;
-mod unknown;
-mod update;
-pub(crate) mod verify;
+mod rules;
+mod trials;
 
-pub use chain::{service_named, task_named};
-pub use explanation::{Error, Explanation, Fact};
-pub(crate) use layout::rendered;
-pub(crate) use path::explain_request;
-pub use scheduling::{RejectedNode, SchedulingDetails, TaskSelector, UnblockingEvent};
+pub(crate) use answer::diagnosis;
+pub(crate) use answer::layout::rendered;
+pub(crate) use base::context::Command;
+pub use base::explanation::{Error, Explanation, Fact};
+pub(crate) use base::question::{Abort, Question, Sandbox};
+pub use base::scheduling::{RejectedNode, SchedulingDetails, TaskSelector, UnblockingEvent};
+pub(crate) use base::{explanation, focus};
+pub(crate) use chain::path::explain_request;
+pub(crate) use chain::verify;
+pub use chain::{event, request, service_named, task_named};
 
 #[doc(hidden)]
 pub use self::{

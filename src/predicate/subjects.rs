@@ -4,7 +4,7 @@ use super::evaluate::Evaluator;
 use super::query::Query;
 use super::syntax::{Function, Kind, Macro, Node, Operator, visit_children};
 use super::value::Value;
-use crate::observe::why::diagnosis::focus::{Aspect, Focus, Subject};
+use crate::observe::why::focus::{Aspect, Focus, Subject};
 use crate::observe::{FieldValue, ObjectRef, Root, Text, View};
 use std::collections::BTreeSet;
 

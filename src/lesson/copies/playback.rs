@@ -6,7 +6,7 @@ use crate::i18n::{Text, ToText, t};
 use crate::lesson::evaluation::StepView;
 use crate::lesson::own_swarm::OwnSwarms;
 use crate::observe::assessment::Tone;
-use crate::observe::why::diagnosis::focus::{Aspect, Focus, Subject};
+use crate::observe::why::focus::{Aspect, Focus, Subject};
 use crate::session::{Session, TerminalId, Timeline};
 
 /// The interval at which the replay looks for a failed request.

@@ -1,10 +1,23 @@
 //! The chain of events, for `why --events`: the state of a task, service, node or the leader as a chain of causes that
 //! ends at a command or a fault.
 
-use super::explanation::{Error, Explanation};
-use super::history::History;
-use super::scheduling::{RejectedNode, SchedulingDetails, TaskSelector};
-use super::subject::Subject;
+mod cause;
+pub(super) mod cluster;
+mod describe;
+pub mod event;
+mod faults;
+mod lines;
+pub(super) mod path;
+pub mod request;
+pub(super) mod services;
+pub(super) mod subject;
+pub(super) mod tasks;
+mod unknown;
+pub(crate) mod verify;
+
+use super::base::explanation::{Error, Explanation};
+use super::base::history::History;
+use super::base::scheduling::{RejectedNode, SchedulingDetails, TaskSelector};
 use crate::i18n::{Text, t};
 use crate::observe::WorldView;
 use crate::swarm::object::{NodeState, TaskState};
@@ -12,6 +25,7 @@ use crate::swarm::store::ChangeReason;
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use std::collections::BTreeSet;
+use subject::Subject;
 
 /// Maximum length of a causal chain.
 const MAX_CHAIN: usize = 10_000;
@@ -231,7 +245,7 @@ impl History<'_> {
     }
 
     /// Names the host on which a fault was typed: ` (typed at m1)`.
-    pub(super) fn typed_at(&self, index: usize) -> Option<Text> {
+    fn typed_at(&self, index: usize) -> Option<Text> {
         let text = self.fault_command(index)?;
         let event = self.records[index].event;
         let host = self.records[index..].iter().take_while(|record| record.event == event).find_map(|record| {
@@ -241,7 +255,7 @@ impl History<'_> {
     }
 
     /// For the assignment of a task that was pending, its first and last Pending records with a scheduler error.
-    pub(super) fn pending_span(&self, index: usize) -> Option<(usize, usize)> {
+    fn pending_span(&self, index: usize) -> Option<(usize, usize)> {
         let TraceEvent::Task { task: key, state: TaskState::Assigned, from: Some((TaskState::Pending, _)), .. } =
             self.event_at(index)
         else {
@@ -254,22 +268,22 @@ impl History<'_> {
 }
 
 /// Whether a record advances a task's desired state from Ready.
-pub(super) fn is_start_request(event: &TraceEvent) -> bool {
+fn is_start_request(event: &TraceEvent) -> bool {
     matches!(event, TraceEvent::Task { from: Some((before, TaskState::Ready)), state, desired, .. }
         if before == state && matches!(desired, TaskState::Running | TaskState::Complete))
 }
 
 /// Whether a record is a start request for an unassigned task, which has no effect.
-pub(super) fn is_unassigned_start_request(event: &TraceEvent) -> bool {
+fn is_unassigned_start_request(event: &TraceEvent) -> bool {
     is_start_request(event) && matches!(event, TraceEvent::Task { state: TaskState::New | TaskState::Pending, .. })
 }
 
 /// Whether a record says that no node is suitable for a task.
-pub(super) fn waits_for_node(event: &TraceEvent) -> bool {
+fn waits_for_node(event: &TraceEvent) -> bool {
     matches!(event, TraceEvent::Task { state: TaskState::Pending, err: Some(_), why: ChangeReason::Unplaceable, .. })
 }
 
 /// Whether a container (`web.1.ID`) belongs to this task.
-pub(super) fn is_container_of(container: &str, task: crate::swarm::object::Id) -> bool {
+fn is_container_of(container: &str, task: crate::swarm::object::Id) -> bool {
     container.rsplit_once('.').is_some_and(|(_, id)| id == task.text())
 }

@@ -3,7 +3,7 @@
 use super::Finding;
 use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
-use crate::observe::why::diagnosis::focus::Aspect;
+use crate::observe::why::focus::Aspect;
 use crate::observe::why::{Explanation, Fact};
 use crate::observe::{View, WorldView};
 use crate::predicate::{Condition, Focus, Subject};

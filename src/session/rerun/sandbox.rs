@@ -2,7 +2,7 @@
 
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
-use crate::observe::why::diagnosis::{Abort, Question, Sandbox};
+use crate::observe::why::{Abort, Question, Sandbox};
 use crate::session::{Session, Stop, is_known_line, is_read_only_line};
 use crate::swarm::world::World;
 

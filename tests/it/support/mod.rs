@@ -24,6 +24,17 @@ pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
+/// The text of a module, such as `src/observe/why`, and of all modules in it.
+pub fn module_source(module: impl AsRef<Path>) -> String {
+    let folder = root().join(module);
+    let mut source = std::fs::read_to_string(folder.with_extension("rs")).expect("the module has a file");
+    if folder.is_dir() {
+        let paths = std::fs::read_dir(folder).expect("readable").map(|entry| entry.expect("readable").path());
+        source.extend(paths.filter(|path| path.is_file()).map(|file| module_source(file.with_extension(""))));
+    }
+    source
+}
+
 /// Creates an empty scratch folder. `name` must be unique among the tests.
 pub fn scratch_folder(name: &str) -> PathBuf {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(format!("prompt-{name}"));

@@ -8,7 +8,7 @@ use super::harness::WhyHarness;
 use super::outcomes::argument;
 use super::pattern::find;
 use super::verdicts::{count_writes, send_requests};
-use crate::support::{bundled_scenarios, compiled, full_run, root};
+use crate::support::{bundled_scenarios, compiled, full_run, module_source, root};
 use crate::tui::live::Ui;
 use serde_json::json;
 use swarmlab::engine::{Duration, Time};
@@ -316,11 +316,7 @@ fn why_names_the_faults_at_every_stop_of_a_presentation() {
 
 #[test]
 fn each_message_id_that_the_rules_match_is_one_that_they_state() {
-    let mut source = String::new();
-    for folder in ["src/observe/why", "src/observe/why/diagnosis"] {
-        let files = std::fs::read_dir(root().join(folder)).unwrap().map(|entry| entry.unwrap().path());
-        files.filter(|path| path.is_file()).for_each(|path| source += &std::fs::read_to_string(path).unwrap());
-    }
+    let source = module_source("src/observe/why");
     // The compiler rejects a message that nothing states, so it is enough that the catalogue has it.
     let files = std::fs::read_dir(root().join("locales/en")).unwrap();
     let english: String = files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();

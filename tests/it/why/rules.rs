@@ -26,7 +26,7 @@
 use super::harness::WhyHarness;
 use super::inventory::{Asset, inventory};
 use super::pattern::find;
-use crate::support::{compiled, full_run, root};
+use crate::support::{compiled, full_run, module_source, root};
 use std::collections::BTreeSet;
 use swarmlab::engine::Duration;
 use swarmlab::i18n::Locale;
@@ -363,10 +363,8 @@ fn every_cause_and_warning_has_a_case() {
     tested.extend(settings.keys().map(String::as_str));
     // These have no command: one is an error, and the other stands for a request that has not ended.
     tested.extend(["never_created", "answer_no_response_yet"]);
-    let folder = root().join("src/observe/why/diagnosis");
-    let files =
-        std::fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path()).chain([folder.with_extension("rs")]);
-    let source: String = files.map(|file| std::fs::read_to_string(file).unwrap()).collect();
+    let modules = ["base", "rules", "assessment", "trials", "answer"];
+    let source = modules.map(|module| module_source(format!("src/observe/why/{module}"))).concat();
     let message = compiled(r"Finding::\w+\(\s*t!\(\s*(?:cause_|why_)?(\w+)|t!\(\s*(?:cause|caution)_(\w+)");
     let stated = message.captures_iter(&source).filter_map(|found| Some(found.get(1).or(found.get(2))?.as_str()));
     let stated: BTreeSet<&str> = stated.collect();

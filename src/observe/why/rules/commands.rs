@@ -1,0 +1,6 @@
+//! Rules about a command that the user typed, for `why last`: Docker refused it, it failed, or it was interrupted.
+
+pub(crate) mod command;
+pub(crate) mod ping;
+mod refusal;
+mod waiting;

@@ -1,0 +1,6 @@
+//! Rules about how services are reached: overlay networks, firewalls, DNS names, ports and reverse proxies.
+
+pub(crate) mod names;
+pub(crate) mod network;
+pub(crate) mod ports;
+pub(crate) mod proxy;

@@ -1,0 +1,185 @@
+//! Rules about updates and rollbacks, and about what they leave undone.
+
+use crate::i18n::t;
+use crate::observe::release::{Progress, Release, ReleaseState};
+use crate::observe::why::base::context::Context;
+use crate::observe::why::base::finding::{Finding, Level, Severity, message_id};
+use crate::observe::why::chain::services::rollout;
+use crate::observe::why::rules::advice::change;
+use crate::observe::why::rules::tasks::failure;
+use crate::swarm::api;
+use crate::swarm::object::{FailureAction, Service, Task, TaskState, UpdateState};
+use crate::swarm::world::record::TraceEvent;
+
+/// Whether two specs differ by no more than `--force`.
+pub(in crate::observe::why::rules) fn is_same_spec(one: &api::TaskSpec, other: &api::TaskSpec) -> bool {
+    one == other || *one == api::TaskSpec { force_update: one.force_update, ..other.clone() }
+}
+
+/// Says that a failing task has also stopped the service's update.
+pub(super) fn blocked_by(cx: &Context<'_>, service: &Service, finding: Finding) -> Finding {
+    let Some(rollout) = cx.rollout(service) else { return finding };
+    if finding.severity != Severity::Error || finding.lead.is_some() {
+        return finding;
+    }
+    match rollout.progress {
+        _ if rollout.is_rollback && has_failed_before(cx, service, &service.spec.task.api) => {
+            finding.after(t!(cause_rollback_to_failed))
+        }
+        Progress::Paused if rollout.is_rollback => finding.after(t!(cause_rollback_paused_by)),
+        Progress::Paused => finding.after(t!(cause_update_paused_by)),
+        Progress::Running if !rollout.is_rollback && message_id(&finding.cause).starts_with("cause_pending") => {
+            finding.after(t!(cause_update_waits))
+        }
+        _ => finding,
+    }
+}
+
+/// Whether an update to this spec was paused.
+fn has_failed_before(cx: &Context<'_>, service: &Service, spec: &api::TaskSpec) -> bool {
+    let paused = cx.history.newest(|event| {
+        matches!(event, TraceEvent::Service { name, task, update: Some((UpdateState::Paused, _)), .. }
+            if name == service.name() && **task == *spec)
+    });
+    paused.is_some()
+}
+
+/// Whether the last update ran to its end, and was not rolled back.
+pub(super) fn has_completed(cx: &Context<'_>, service: &Service) -> bool {
+    let Some(rollout) = cx.rollout(service) else { return false };
+    service.update_status.is_some() && !rollout.is_rollback && rollout.progress == Progress::Ended
+}
+
+/// The command that returns from a release which is failing, if only its previous spec is known to work. Any update
+/// would overwrite that spec.
+pub(in crate::observe::why) fn way_back(cx: &Context<'_>, service: &Service) -> Option<String> {
+    cx.release(service)?.failed_task(cx.world)?;
+    let previous = &service.previous_spec.as_ref()?.task.api;
+    if is_same_spec(previous, &service.spec.task.api) || has_failed_before(cx, service, previous) {
+        return None;
+    }
+    cx.manager(&format!("docker service rollback -d {}", service.name()))
+}
+
+/// Says that the update which brought a failing task had already completed, and so took no failure action.
+pub(in crate::observe::why::rules) fn after_monitor(
+    cx: &Context<'_>,
+    service: &Service,
+    task: &Task,
+    finding: Finding,
+) -> Finding {
+    let (config, spec) = (service.spec.update, &service.spec.task.api);
+    let is_complete = has_completed(cx, service);
+    let has_changed = service.previous_spec.as_ref().is_some_and(|previous| !is_same_spec(&previous.task.api, spec));
+    let is_old_failure = |old: &Task| rollout::is_outdated(old, service) && old.status.state == TaskState::Failed;
+    let applies = is_complete
+        && has_changed
+        && !finding.is("cause_unhealthy_without_callee")
+        && finding.severity == Severity::Error
+        && config.max_failure_ratio_bits == 0
+        && !rollout::is_outdated(task, service)
+        && cx.container_of(task).and_then(failure::lifetime).is_some()
+        && !cx.tasks(service).any(is_old_failure);
+    match config.failure_action {
+        FailureAction::Rollback if applies => {
+            finding.after(t!(cause_failed_after_monitor, monitor = config.monitor)).fact(t!(evidence_raise_monitor))
+        }
+        FailureAction::Pause if applies => finding.fact(t!(evidence_after_monitor, monitor = config.monitor)),
+        _ => finding,
+    }
+}
+
+/// A Pending task has an earlier spec, and an update or a rollback has yet to replace it.
+pub(super) fn replaces_pending(cx: &Context<'_>, service: &Service, task: &Task) -> Option<Finding> {
+    let rollback = cx.rollout(service).filter(|rollout| rollout.is_running())?.is_rollback;
+    let finding = Finding::note(t!(cause_replacing_pending, is_pending = true)).after(t!(
+        cause_under_way,
+        service = service.name(),
+        rollback
+    ));
+    (!is_same_spec(&task.spec.api, &service.spec.task.api)).then(|| finding.run(cx.list_tasks(service)))
+}
+
+/// The finding about a task, unless a rollback that is under way is about to end the failure with the task.
+pub(super) fn unless_rolled_back(cx: &Context<'_>, service: &Service, task: &Task, finding: Finding) -> Finding {
+    let is_rolling_back = cx.rollout(service).is_some_and(|rollout| rollout.is_rollback && rollout.is_running());
+    match replaces_pending(cx, service, task) {
+        Some(note) if is_rolling_back && finding.severity < Severity::Note && finding.faults.is_empty() => {
+            let cause = t!(cause_replacing_pending, is_pending = false);
+            Finding { cause, ..note }.fact(finding.summary()).harms(Level::Changing)
+        }
+        _ => finding,
+    }
+}
+
+/// An update of a global service has left the old task on a paused node.
+pub(in crate::observe::why) fn skipped(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let mut tasks =
+        cx.tasks(service).filter(|task| service.spec.mode.is_by_node() && task.desired == TaskState::Running);
+    let host = cx.host_of(tasks.find(|task| rollout::skipped_task_note(cx.world, task, service).is_some())?)?;
+    let finding = Finding::warning(t!(cause_update_skipped, service = service.name(), node = host.name));
+    Some(finding.harmless().run(cx.list_tasks(service)))
+}
+
+/// An update that is paused, was rolled back, or is still in progress.
+pub(in crate::observe::why) fn status(cx: &Context<'_>, service: &Service) -> Option<Finding> {
+    let release = cx.release(service)?;
+    let rollout = release.rollout();
+    match (rollout.progress, release.state()) {
+        (Progress::Paused, _) => Some(paused(cx, service, release)),
+        (_, ReleaseState::RolledBack) => Some(rolled_back(cx, service, release)),
+        (Progress::Running, _) => {
+            let finding = Finding::note(rollout::update_wait_note(cx.world, service)?);
+            let overlaps = !rollout.is_rollback && rollout.starts_first();
+            let finding = finding.fact(overlaps.then(|| t!(evidence_tasks_overlap)));
+            Some(finding.harms(Level::Changing).run(cx.list_tasks(service)))
+        }
+        (Progress::Ended, _) => None,
+    }
+}
+
+/// Whether a finding only says that a rollout is paused or waits. The error of a task then says more.
+pub(super) fn is_status(finding: &Finding) -> bool {
+    let is_pause = finding.severity == Severity::Warning && finding.lead == Some(t!(cause_update_paused_by));
+    is_pause || finding.is("why_update_awaits_task") || finding.is("cause_update_paused")
+}
+
+/// Whether a finding says that Swarm has rolled an update back.
+pub(in crate::observe::why) fn is_rollback_report(finding: &Finding) -> bool {
+    finding.lead.iter().chain([&finding.cause]).any(|text| message_id(text) == "cause_rolled_back")
+}
+
+/// Why the task that stopped a release failed, if a rule knows.
+fn reason(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<Finding> {
+    let finding = failure::diagnose(cx, service, release.failed_task(cx.world)?)?;
+    (finding.severity == Severity::Error).then(|| finding.rated(Severity::Warning))
+}
+
+fn paused(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Finding {
+    let finding = match reason(cx, service, release) {
+        Some(finding) if !release.rollout().is_rollback => finding.after(t!(cause_update_paused_by)),
+        _ => {
+            let status = service.update_status.iter().map(|status| &*status.message);
+            let finding = Finding::warning(t!(cause_update_paused, service = service.name()));
+            let error = release.error(cx.world).map(|text| t!(answer_sentence, text));
+            finding.fact(error).quote(t!(evidence_status), status)
+        }
+    };
+    match way_back(cx, service) {
+        Some(command) => finding.instead(t!(next_rollback), command),
+        None => finding.instead(t!(next_resume_update), cx.update(service, "--force")),
+    }
+}
+
+fn rolled_back(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Finding {
+    let lead = t!(cause_rolled_back, service = service.name());
+    let finding = match reason(cx, service, release) {
+        Some(finding) => finding.after(lead),
+        None => {
+            let error = release.error(cx.world).map(|text| t!(answer_sentence, text));
+            Finding::warning(lead).fact(error).run(cx.list_tasks(service))
+        }
+    };
+    let finding = Finding { is_past: true, ..finding };
+    finding.observed(change::was_last_deployed(cx, service).then(|| t!(next_correct_stack_file)))
+}
