@@ -1,10 +1,13 @@
-//! `why`. `diagnosis` gives its answer, from rules about the present state. The other modules give that of `why --events`:
-//! the state of a task, service, node or the leader as a chain of causes that ends at a command or a fault.
+//! `why`: the cause of a problem, its evidence and the next command to try. See docs/internals/why.md.
 //!
-//! `subject` resolves the name and finds the newest trace record about it. `cause` maps each kind of record to the kind that
-//! can produce it, so a chain never includes an event that merely happened at the same time. `blame` and `settings` add
-//! contributing causes: an image, a registry, or an earlier change of the service. The result is an [`Explanation`], which
-//! `verify` checks by replay and `layout` renders in the reader's language as the last step.
+//! Each folder has one job, and uses only those above it in this list:
+//!
+//! - `base`: the question, findings and their context, and the explanation as data.
+//! - `chain`: the chain of events in the trace, for `why --events`.
+//! - `rules`: the causes in the present state, each with a command to propose.
+//! - `assessment`: the two verdicts, and the findings of all rules in the order of their harm.
+//! - `trials`: the search for a command that works on a copy of the lab.
+//! - `answer`: the choice of what the user reads, and its rendering.
 
 mod answer;
 pub(crate) mod assessment;

@@ -1,5 +1,6 @@
-//! The assessment of a swarm: its two verdicts, and the findings of all rules, ranked by harm. Bare `why`, the banners
-//! and the HTML report show it.
+//! The assessment of a swarm: its two verdicts ("Services" and "Control plane"), and the findings of all rules, ranked by
+//! harm. Bare `why`, the banners and the HTML report show it. A wrong verdict, or a lesser cause that comes first, is
+//! corrected here. It runs no command on a copy.
 
 pub(super) mod part;
 mod ranking;

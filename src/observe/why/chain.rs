@@ -1,5 +1,10 @@
-//! The chain of events, for `why --events`: the state of a task, service, node or the leader as a chain of causes that
-//! ends at a command or a fault.
+//! The chain of events, for `why --events` and the time-travel views: the state of a task, service, node or the leader as
+//! a chain of causes in the trace that ends at a command or a fault. A chain that blames the wrong one is corrected here.
+//!
+//! `subject` resolves the name and finds the newest trace record about it. `cause` maps each kind of record to the kind that
+//! can produce it, so a chain never includes an event that merely happened at the same time. The folders have the steps
+//! for each kind of object, and add contributing causes such as an image or an earlier change of the service. `describe`
+//! words a record, and `verify` checks the result by replay. Some rules use the notes about waiting tasks and elections too.
 
 mod cause;
 pub(super) mod cluster;

@@ -1,8 +1,5 @@
-//! The answer of `why`: a cause, its evidence and the next command to try, from rules that examine the present state.
-//!
-//! A rule is a function that returns a [`Finding`] if its cause is present, and nothing otherwise. Each module has a
-//! table of the rules for one kind of object, with the more specific rules first. Rules only propose commands:
-//! `repair` decides by trying them on a copy. See docs/internals/why.md.
+//! The entry points of an answer. They choose the swarm that a question is about, and the rules for its subject: a
+//! service, task, node, stack, request or command.
 
 pub(crate) use super::arrangement::{evidence_only, without_repair};
 

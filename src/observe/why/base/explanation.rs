@@ -1,4 +1,4 @@
-//! The output of `why` as data: messages that have not been localised or wrapped yet.
+//! The output of `why` as data: messages that have not been localised or wrapped yet, and the facts that they state.
 
 use crate::engine::Time;
 use crate::i18n::{Locale, Text, ToText, t};

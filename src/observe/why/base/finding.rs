@@ -1,4 +1,4 @@
-//! What a rule reports.
+//! What a rule reports: a cause with its severity, evidence and command. Also helpers for the text of findings.
 
 use super::context::Context;
 use super::explanation::Line;

@@ -28,7 +28,7 @@ impl<'a> Question<'a> {
     }
 }
 
-/// A lab that can be copied and run.
+/// A lab that can be copied and run. The session implements it, and no rule uses it.
 pub(crate) trait Sandbox {
     /// A copy in which no command is running. Its loads send requests only `with_traffic`.
     fn copy(&self, with_traffic: bool) -> Box<dyn Sandbox>;
