@@ -6,7 +6,9 @@
 #[cfg(target_os = "linux")]
 mod ci;
 mod citations;
+mod order;
 mod swarm;
+mod why;
 
 use crate::support::root;
 use std::collections::{BTreeMap, BTreeSet};
@@ -173,7 +175,7 @@ fn source_files_stay_within_the_line_limit() {
 }
 
 /// The modules whose files are grouped by job.
-const GROUPED_MODULES: &[&str] = &["session/"];
+const GROUPED_MODULES: &[&str] = &["observe/why/", "session/"];
 const MAX_FILES: usize = 30;
 
 #[test]
