@@ -76,7 +76,8 @@ pub(super) fn mention(
     listed: &[&Finding],
     forecast: &Forecast,
 ) -> Finding {
-    let (mut failed, mut under_way) = (Vec::new(), Vec::new());
+    let mut failed = Vec::new();
+    let mut under_way = Vec::new();
     for (service, release) in unarrived(cx) {
         // With a leader, the rules report a service that has never started.
         if !is_update(release) && cx.leader.is_some() {

@@ -171,7 +171,9 @@ fn cause_of(trials: &Trials<'_>, now: &Assessment, plan: &Plan<'_>, (subject, fi
     for other in others.iter_mut().filter(|other| other.faults.is_empty() && !now.has("", other)) {
         other.lead = Some(t!(trial_found_later));
     }
-    Advised::new(finding, later.filter(|_| plan.steps.len() == 1 && plan.edits.len() <= 1)).with_others(others)
+    let is_single_repair = plan.steps.len() == 1 && plan.edits.len() <= 1;
+    let later = if is_single_repair { later } else { None };
+    Advised::new(finding, later).with_others(others)
 }
 
 /// Advises waiting, unless the cause is still there `later`.

@@ -235,7 +235,8 @@ fn pull_abandoned_note(history: &History<'_>, task: &Task) -> Option<Text> {
     let failure = world.try_pull(host, &stored.spec.image, true).err();
     let error = failure.as_ref().and_then(PullFailure::connect_error);
     if world.env.registry.is_hosted(&stored.spec.image, &world.env.catalogue) {
-        let (registry, service) = (domain(&stored.spec.image), &task.service);
+        let registry = domain(&stored.spec.image);
+        let service = &task.service;
         return Some(match error {
             Some(_) => t!(images_why_registry_unreachable, node, registry, service),
             None => t!(why_pull_not_retried, node, since = Text::default(), service),

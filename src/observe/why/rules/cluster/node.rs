@@ -170,7 +170,8 @@ fn wrong_clock(cx: &Context<'_>, host: &Host) -> Option<Finding> {
 
 /// By a host's clock, the root certificate that `holder` has is not valid.
 pub(super) fn root_out_of_date(cx: &Context<'_>, host: &Host, holder: &Host) -> Option<Finding> {
-    let (root, now) = (&holder.disk.credentials.as_ref()?.trust, cx.world.now());
+    let root = &holder.disk.credentials.as_ref()?.trust;
+    let now = cx.world.now();
     let error = host.check_root(root, &cx.world.env).err()?;
     if root.validate(now).is_ok() {
         return Some(skewed_clock(cx, host));

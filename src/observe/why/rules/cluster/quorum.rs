@@ -151,7 +151,9 @@ pub(in crate::observe::why) fn lost(cx: &Context<'_>) -> Option<Finding> {
 /// otherwise mark the host Down, and start the service elsewhere.
 fn with_data_first(cx: &Context<'_>, finding: Finding) -> Finding {
     let Some(line) = finding.command.clone() else { return finding };
-    let (mut services, mut nodes, mut repairs) = (Vec::new(), BTreeSet::new(), Vec::new());
+    let mut services = Vec::new();
+    let mut nodes = BTreeSet::new();
+    let mut repairs = Vec::new();
     for service in cx.services().filter(|service| data::may_move(cx, &service.spec.task.constraints)) {
         let Some((_, home)) = data::home(cx, service) else { continue };
         let wanted = cx.tasks(service).filter(|task| task.desired == TaskState::Running);

@@ -104,7 +104,8 @@ pub(in crate::observe::why) fn refused_on(cx: &Context<'_>, host: &Host) -> Opti
 pub(in crate::observe::why) fn diagnose(cx: &Context<'_>, index: usize) -> Finding {
     let command = &cx.commands[index];
     if command.stopped_waiting() {
-        let (node, time) = (cx.name(command.host), command.started);
+        let node = cx.name(command.host);
+        let time = command.started;
         let typed = t!(evidence_wait_stopped, command = shortened(&command.line(), 60), node, time);
         return waiting::diagnose(cx, command).fact(typed);
     }

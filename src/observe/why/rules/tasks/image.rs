@@ -100,7 +100,9 @@ fn registry_unreachable(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
 
 /// What keeps a host from a registry in the cluster.
 fn own_registry_obstacle(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
-    let (host, image, registry) = (pull.failure.host, pull.image, domain(pull.reference));
+    let host = pull.failure.host;
+    let image = pull.image;
+    let registry = domain(pull.reference);
     let (address, port) = cx.world.registry_address(registry)?;
     let entry = if address.is_loopback() { host } else { cx.hosts().find(|other| other.interface == address)? };
     let lead = t!(cause_registry_unreachable, image, node = host.name, registry);
