@@ -36,8 +36,6 @@ const ALIASES: &[(&str, &[&str])] = &[
     ("compare", &["policies", "experiments"]),
     ("workloads", &["traces"]),
     ("load", &["autoscaling"]),
-    ("shell", &["containers"]),
-    ("images", &["proxies"]),
 ];
 
 const DETAILS: &str = "reference/";

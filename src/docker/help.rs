@@ -54,10 +54,20 @@ pub fn documentation() -> String {
          COMMAND --help` to list a command's flags.\n\n| Command | Description | Flags that are not modelled \
          |\n| --- | --- | --- |\n"
     );
+    // Equivalent commands, such as `run` and `container run`, share a row.
+    let mut rows: Vec<(Vec<String>, String)> = Vec::new();
     for command in COMMANDS {
         let missing: Vec<String> =
             command.flags().iter().filter(|flag| !flag.modelled).map(|flag| format!("`--{}`", flag.long)).collect();
-        text.push_str(&format!("| `docker {}` | {} | {} |\n", command.path, command.summary, missing.join(" ")));
+        let name = format!("`docker {}`", command.path);
+        let cells = format!("{} | {}", command.summary, missing.join(" "));
+        match rows.iter_mut().find(|(_, other)| *other == cells) {
+            Some((names, _)) => names.push(name),
+            None => rows.push((vec![name], cells)),
+        }
+    }
+    for (names, cells) in rows {
+        text.push_str(&format!("| {} | {cells} |\n", names.join(", ")));
     }
     let missing: Vec<String> = UNMODELLED.iter().map(|path| format!("`docker {path}`")).collect();
     text.push_str(&format!("\nThese commands are not modelled and report an error: {}.\n", missing.join(", ")));

@@ -135,7 +135,7 @@ const SERVICE: Object = Object {
         field(
             RELEASE,
             Kind::Text,
-            "what became of the last spec that a user gave it: `arrived` once every replica has run it, `under_way` until then, even if it is stuck, `paused`, or `rolled_back` by Swarm, even after a scaling",
+            "what became of the last spec that a user or the autoscaler gave it: `arrived` once every replica has run it, `under_way` until then, even if it is stuck, `paused`, or `rolled_back` by Swarm, even after a scaling",
         ),
         field(
             "update",

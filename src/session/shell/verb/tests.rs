@@ -66,10 +66,10 @@ fn parses_documented_forms() {
     assert_eq!(read("unblock"), Verb::Unblock { host: None, port: None });
 }
 
-/// The verb accepts all keys in docs/images.md except those for the command and the logs.
+/// The verb accepts all keys in docs/reference/image-details.md except those for the command and the logs.
 #[test]
 fn the_verb_image_takes_the_keys_of_a_scenario() {
-    let page = include_str!("../../../../docs/images.md");
+    let page = include_str!("../../../../docs/reference/image-details.md");
     let part = page.split("## Behaviour keys").nth(1).and_then(|part| part.split("\n#").next()).unwrap();
     let keys = part.lines().filter_map(|line| line.strip_prefix("| `")?.split(" |").next());
     let keys: Vec<&str> = keys.flat_map(|cell| cell.split(", ")).map(|key| key.trim_matches('`')).collect();

@@ -2,7 +2,7 @@
 //!
 //! A proxy needs the network to resolve names and to poll the swarm, so the world runs those steps, as it does for commands.
 //!
-//! Source: docs/images.md; the entrypoint scripts of the official nginx image.
+//! Source: docs/reference/proxies.md; the entrypoint scripts of the official nginx image.
 
 mod unread;
 

@@ -61,7 +61,10 @@ impl Inventory {
         find_filter_keys(&root().join("src/swarm"), &mut keys);
         let (mut cluster, mut filtering) = (cluster.clone(), BTreeMap::new());
         inventory.add_flags("docker", "docker", " version", &cluster.run("m1", "docker --help").stdout);
-        for found in compiled(r"(?m)^\| `docker ([a-z -]+)` \|").captures_iter(&swarmlab::docker::documentation()) {
+        let reference = swarmlab::docker::documentation();
+        let first_column: String =
+            reference.lines().filter_map(|row| row.strip_prefix('|')?.split('|').next()).collect();
+        for found in compiled(r"`docker ([a-z -]+)`").captures_iter(&first_column) {
             let help = cluster.run("m1", &format!("docker {} --help", &found[1])).stdout;
             let alias = compiled(r"Aliases:\n  docker ([a-z -]+)").captures(&help).map(|alias| alias[1].to_owned());
             let name = alias.unwrap_or_else(|| found[1].to_owned());
