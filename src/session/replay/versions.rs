@@ -7,7 +7,7 @@
 //! | --- | --- |
 //! | Accepted | The object's current version |
 //! | Out of sequence | 0, which no object has |
-//! | None | The version that the client would have sent: see [`Versions::infer`] |
+//! | None, as in release 993ca13 | The version that the client would have sent: see [`Versions::infer`] |
 
 use super::pacer::MAX_WAIT;
 use crate::docker::ResponsePart;
