@@ -24,6 +24,7 @@ pub const GROUPS: [Group; 5] = [
             "getting-started",
             "install",
             "learning",
+            "incidents",
             "project",
             "terminal-ui",
             "browser",

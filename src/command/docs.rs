@@ -25,7 +25,8 @@ const REFERENCES: &[Reference] = &[
 const ALIASES: &[(&str, &[&str])] = &[
     ("terminal-ui", &["play", "shot"]),
     ("troubleshooting", &["why"]),
-    ("learning", &["learn", "incidents", "incident"]),
+    ("learning", &["learn"]),
+    ("incidents", &["incident"]),
     ("teaching", &["grading", "present", "grade"]),
     ("authoring", &["writing-lessons", "lesson"]),
     ("scenarios", &["randomness", "chance", "new", "run", "check"]),
