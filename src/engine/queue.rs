@@ -63,7 +63,7 @@ pub trait EventQueue: Clone {
 /// The queue implementation that a kernel uses. It affects only speed.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum QueueKind {
-    /// A binary heap: the simpler one.
+    /// A 4-ary heap: the simpler one.
     Heap,
     /// A timing wheel: the faster one.
     #[default]
