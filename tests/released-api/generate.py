@@ -62,6 +62,8 @@ class Crate:
         self.index: Json = document["index"]
         self.root = self.item(document["root"])
         self.checks = checks
+        # Every path of each struct and enum, by its ID. Its members are recorded under the first.
+        self.type_paths: defaultdict[int, list[str]] = defaultdict(list)
 
     def item(self, item_id: int) -> Json:
         return self.index[str(item_id)]
@@ -81,7 +83,6 @@ class Crate:
     def walk(self) -> None:
         """Records every path. A type's members are recorded once, under its shortest path."""
         modules = deque([("swarmlab", self.root)])
-        seen_types = set()
         while modules:
             path, module = modules.popleft()
             for name, item in self.exports(module):
@@ -91,9 +92,10 @@ class Crate:
                 kind, _ = kind_of(item)
                 if kind == "module":
                     modules.append((f"{path}::{name}", item))
-                elif kind in ("struct", "enum") and item["id"] not in seen_types:
-                    seen_types.add(item["id"])
-                    self.add_members(f"{path}::{name}", item)
+                elif kind in ("struct", "enum"):
+                    if item["id"] not in self.type_paths:
+                        self.add_members(f"{path}::{name}", item)
+                    self.type_paths[item["id"]].append(f"{path}::{name}")
                 elif kind == "trait":
                     members = map(self.item, kind_of(item)[1]["items"])
                     self.checks[f"{path}::{name}", "unchecked"].update(member["name"] for member in members)
@@ -161,9 +163,17 @@ def public_paths(checks: Checks) -> set[str]:
     return {f"{path}::{name.partition('(')[0]}" for (path, _), names in checks.items() for name in names}
 
 
-def unintended(current: Checks, released: Checks) -> list[str]:
-    new = public_paths(current) - public_paths(released)
-    return sorted(path for path in new if not {path, path.rpartition("::")[0]} & ADDITIONS)
+def unintended(current: Crate, released: Checks) -> list[str]:
+    """Lists the new paths. A member is not new if a release has it under another path of its type."""
+    released_paths = public_paths(released)
+    type_paths = {paths[0]: paths for paths in current.type_paths.values()}
+    new = []
+    for path in sorted(public_paths(current.checks)):
+        parent, _, name = path.rpartition("::")
+        spellings = {f"{owner}::{name}" for owner in type_paths.get(parent, [parent])}
+        if not spellings & released_paths and not {path, parent} & ADDITIONS:
+            new.append(path)
+    return new
 
 
 def main() -> None:
@@ -177,11 +187,11 @@ def main() -> None:
     releases, checks = parse(OUTPUT.read_text(encoding="utf-8") if OUTPUT.exists() else "")
     document = json.loads(args.json.read_text(encoding="utf-8"))
     if args.check:
-        current: Checks = defaultdict(set)
-        Crate(document, current).walk()
+        current = Crate(document, defaultdict(set))
+        current.walk()
         if paths := unintended(current, checks):
             sys.exit("\n".join(["These paths are public but not released. Make them `pub(crate)`:", *paths]))
-        print(f"All {len(public_paths(current))} public paths are released or intended.")
+        print(f"All {len(public_paths(current.checks))} public paths are released or intended.")
         return
     Crate(document, checks).walk()
     if args.release not in releases:
