@@ -65,6 +65,18 @@ pub(crate) mod observe_reach {
     pub use crate::observe::reach::{outcome_in_english as ended, source_in_english as place};
 }
 
+pub(crate) mod observe_why {
+    #[doc(hidden)]
+    pub use crate::observe::why::{
+        RejectedNode as Stopped, SchedulingDetails as Found, TaskSelector as Named, UnblockingEvent as Unlocked,
+    };
+}
+
+pub(crate) mod observe_why_event {
+    #[doc(hidden)]
+    pub use crate::observe::why::event::direct_effects as led_to;
+}
+
 pub(crate) mod predicate {
     #[doc(hidden)]
     pub use crate::predicate::UnmetCondition as Lack;

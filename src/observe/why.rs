@@ -28,9 +28,7 @@ pub(crate) use chain::verify;
 pub use chain::{event, request, service_named, task_named};
 
 #[doc(hidden)]
-pub use self::{
-    RejectedNode as Stopped, SchedulingDetails as Found, TaskSelector as Named, UnblockingEvent as Unlocked,
-};
+pub use crate::compat::aliases::observe_why::*;
 use crate::i18n::Locale;
 use crate::swarm::world::World;
 

@@ -4,7 +4,7 @@
 pub use crate::compat::english::{Step, way_back};
 
 #[doc(hidden)]
-pub use self::direct_effects as led_to;
+pub use crate::compat::aliases::observe_why_event::*;
 use crate::engine::{EventId, Time};
 use crate::i18n::Text;
 use crate::observe::why::base::history::History;
