@@ -23,8 +23,8 @@ mod timeline;
 mod typing;
 mod verbs;
 
-#[allow(deprecated)]
 #[doc(hidden)]
+#[allow(deprecated)]
 pub use crate::compat::shell::is_reading;
 pub(crate) use crate::compat::wording::Wording;
 pub(crate) use crate::shell::Transcript;
