@@ -426,6 +426,18 @@ fn compat_is_used_only_by_re_exports_and_entry_points() {
 }
 
 #[test]
+fn old_names_come_from_compat() {
+    let hidden_renaming = crate::support::compiled(r"#\[doc\(hidden\)\]\s*pub use [^;]*\sas\s");
+    let mut violations = Vec::new();
+    for source in sources().iter().filter(|source| source.module() != "compat") {
+        if hidden_renaming.is_match(&source.text) {
+            violations.push(format!("src/{}", source.path));
+        }
+    }
+    assert_no_violations("the old name of a renamed item belongs in src/compat/aliases.rs", violations);
+}
+
+#[test]
 fn the_subcommands_that_open_a_lab_do_not_call_each_other_in_a_circle() {
     let order = ["saving", "screen", "shell", "learn", "play", "menu", "shot"];
     let mut violations = Vec::new();
