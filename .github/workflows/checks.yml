@@ -23,7 +23,6 @@ jobs:
     timeout-minutes: ${{ inputs.all && 240 || 90 }}
     env:
       CHROMIUM: google-chrome
-      RUSTUP_TOOLCHAIN: stable
     steps:
       - uses: actions/checkout@v7
         with:
@@ -32,5 +31,5 @@ jobs:
         with:
           node-version: 22
       - uses: mamba-org/setup-micromamba@v3
-      - run: rustup toolchain install stable --profile minimal --no-self-update
+      - run: .ci/install-rust
       - run: .ci/run ${{ matrix.group }}

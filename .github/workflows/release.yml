@@ -26,15 +26,15 @@ jobs:
           - { os: windows-latest, target: x86_64-pc-windows-msvc, suffix: .exe }
     runs-on: ${{ matrix.os }}
     container: ${{ matrix.container }}
+    timeout-minutes: 180
     env:
       PACKAGE: swarmlab-${{ matrix.target }}
       PROGRAM: target/${{ matrix.target }}/dist/swarmlab${{ matrix.suffix }}
     steps:
       - uses: actions/checkout@v7
+      - run: .ci/install-rust
       - name: Build
-        run: |
-          rustup toolchain install stable --profile minimal --no-self-update
-          RUSTUP_TOOLCHAIN=stable .ci/dist
+        run: .ci/dist
       - name: Check that this platform produces the pinned fingerprints
         run: |
           model=$(sed -n 's/^pub const MODEL: &str = "\(.*\)";/\1/p' src/session/recording.rs)
@@ -65,19 +65,24 @@ jobs:
     uses: ./.github/workflows/site.yml
 
   publish:
-    if: github.ref_type == 'tag'
+    # A failed platform does not hold back the others. .ci/release-notes says which archives are required.
+    if: ${{ !cancelled() && github.ref_type == 'tag' && needs.checks.result == 'success' && needs.site.result == 'success' }}
     needs: [build, checks, site]
     runs-on: ubuntu-latest
     permissions:
       contents: write
     steps:
+      - uses: actions/checkout@v7
       - uses: actions/download-artifact@v8
         with:
+          path: dist
           merge-multiple: true
       - name: Create the release
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
+          notes=$(.ci/release-notes dist)
+          cd dist
           sha256sum swarmlab-* > SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --generate-notes swarmlab-* SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --notes "$notes" --generate-notes swarmlab-* SHA256SUMS

@@ -15,9 +15,9 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 22
+      - run: .ci/install-rust --target wasm32-unknown-unknown
       - name: Check the course and build
         run: |
-          rustup toolchain install stable --target wasm32-unknown-unknown --no-self-update
           cargo install --locked mdbook@0.5.2
           cargo run --locked --release -- check lessons
           web/build

@@ -19,7 +19,7 @@ jobs:
     with:
       all: ${{ github.event_name == 'workflow_dispatch' }}
 
-  # .ci/run needs Linux.
+  # .ci/run needs Linux. These jobs run no lints, so they also try the newest Rust.
   other-platforms:
     strategy:
       fail-fast: false

@@ -1,4 +1,4 @@
-//! `.ci/run` skips a stage only if it has passed on the same inputs.
+//! `.ci/run` skips a stage only if it has passed on the same inputs, and a release needs only its required platform.
 
 use crate::support::root;
 use crate::support::sandbox::Sandbox;
@@ -12,7 +12,7 @@ struct Checkout(Sandbox);
 impl Checkout {
     fn new(name: &str) -> Self {
         let sandbox = Sandbox::empty(&format!("ci-{name}"));
-        for file in [".ci/run", ".ci/stages"] {
+        for file in [".ci/run", ".ci/stages", ".ci/install-rust", ".ci/rust-version"] {
             sandbox.copy_in(&root().join(file), file);
         }
         sandbox.write(".gitignore", "/target\n");
@@ -138,4 +138,33 @@ fn a_stage_sees_a_new_embedded_file() {
     assert_eq!(checkout.run("chaos", &variables), Outcome::Passed);
     checkout.0.write("scenarios/b", "broken");
     assert_eq!(checkout.run("chaos", &variables), Outcome::Failed);
+}
+
+#[test]
+fn the_checks_use_the_named_version_of_rust_if_it_can_be_installed() {
+    let checkout = Checkout::new("version");
+    checkout.0.write(".ci/rust-version", "1.2.3\n");
+    let uses = |version: &str| format!("test \"$RUSTUP_TOOLCHAIN\" = '{version}'");
+    assert_eq!(checkout.run("features", &[("ACTION", &uses("1.2.3")), ("VERSION", "rustc 9.9.9 (a)")]), Outcome::Passed);
+    assert_eq!(checkout.run("features", &[("ACTION", &uses("")), ("VERSION", "rustc 1.2.3 (a)")]), Outcome::Passed);
+    checkout.script("bin/rustup", "exit 1");
+    assert_eq!(checkout.run("features", &[("ACTION", &uses("")), ("VERSION", "rustc 9.9.9 (a)")]), Outcome::Passed);
+    // Cargo would download the version in such a file for every user.
+    assert!(["rust-toolchain", "rust-toolchain.toml"].iter().all(|file| !root().join(file).exists()));
+}
+
+#[test]
+fn a_release_names_its_missing_platforms_and_needs_linux_and_the_site() {
+    let required = ["x86_64-unknown-linux-gnu.tar.gz", "web.zip"];
+    let notes = |archives: &[&str]| {
+        let folder = Sandbox::empty("ci-release");
+        archives.iter().for_each(|name| folder.write(&format!("swarmlab-{name}"), "archive"));
+        let output = Command::new(root().join(".ci/release-notes")).arg(&folder.0).output().unwrap();
+        output.status.success().then(|| String::from_utf8(output.stdout).unwrap())
+    };
+    assert_eq!([notes(&required[..1]), notes(&required[1..])], [None, None]);
+    assert_eq!(notes(&required).unwrap().lines().count(), 4);
+    let others = ["aarch64-unknown-linux-gnu.tar.gz", "aarch64-apple-darwin.tar.gz", "x86_64-pc-windows-msvc.zip"];
+    let text = notes(&[&required[..], &others].concat()).unwrap();
+    assert!(text.lines().count() == 1 && text.contains("x86_64-apple-darwin"), "{text}");
 }
