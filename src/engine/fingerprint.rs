@@ -69,14 +69,14 @@ impl Hasher for Fingerprint {
 
     #[inline]
     fn write(&mut self, bytes: &[u8]) {
-        let mut words = bytes.chunks_exact(8);
-        for word in &mut words {
-            self.fold(u64::from_le_bytes(word.try_into().expect("eight bytes")));
+        let (words, remainder) = bytes.as_chunks();
+        for word in words {
+            self.fold(u64::from_le_bytes(*word));
         }
         let mut last = [0; 8];
-        last[..words.remainder().len()].copy_from_slice(words.remainder());
+        last[..remainder.len()].copy_from_slice(remainder);
         // At most seven bytes remain, so the top byte can hold the length, which distinguishes "a" from "a\0".
-        last[7] = words.remainder().len() as u8;
+        last[7] = remainder.len() as u8;
         self.fold(u64::from_le_bytes(last));
     }
 

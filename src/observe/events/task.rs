@@ -172,7 +172,9 @@ fn node_problem(world: &World, record: &Record<TraceEvent>, task: TaskKey) -> Op
         _ => None,
     })?;
     // A task that terminated on its own is replaced whatever the state of its node.
-    let node = Some(node).filter(|_| !state.is_terminal() || *state == TaskState::Orphaned)?;
+    if state.is_terminal() && *state != TaskState::Orphaned {
+        return None;
+    }
     let mut latest = true;
     for event in earlier() {
         match event {

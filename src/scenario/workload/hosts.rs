@@ -110,8 +110,8 @@ impl HostFile {
                 ("name", Some(host.name.as_str().into())),
                 ("cpus", host.nano_cpus.map(|it| format!("{}.{:09}", it / 1_000_000_000, it % 1_000_000_000).into())),
                 ("memory", host.memory.map(|bytes| bytes.to_string().into())),
-                ("generic_resources", Some(generic.collect::<Vec<_>>().into()).filter(|_| !host.generic.is_empty())),
-                ("labels", Some(host.labels.clone().into()).filter(|_| !host.labels.is_empty())),
+                ("generic_resources", (!host.generic.is_empty()).then(|| generic.collect::<Vec<_>>().into())),
+                ("labels", (!host.labels.is_empty()).then(|| host.labels.clone().into())),
             ];
             for (key, value) in values {
                 table.remove(key);

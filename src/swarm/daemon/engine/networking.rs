@@ -73,7 +73,7 @@ impl Engine {
                     address: lease.address,
                     subnet: lease.subnet,
                     mtu: DEFAULT_MTU,
-                    gateway: Some(lease.gateway).filter(|_| !self.bridges.is_internal(name)),
+                    gateway: (!self.bridges.is_internal(name)).then_some(lease.gateway),
                 });
             }
         }

@@ -270,7 +270,7 @@ impl Step<'_, '_> {
                 Effect::Sleep { pid, duration } => {
                     let duration = duration.max(Duration::from_millis(1));
                     let wake = self.now.saturating_add(duration).max(self.throttle());
-                    self.slept = Some((pid, duration)).filter(|_| wake < Time::MAX);
+                    self.slept = (wake < Time::MAX).then_some((pid, duration));
                     self.process.jobs.push(Job::sleep(pid, duration, wake));
                 }
                 Effect::Exec(exec) => {

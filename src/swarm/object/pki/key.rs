@@ -17,8 +17,8 @@ impl UnlockKey {
     /// Builds a key from two big-endian words.
     pub fn from_words(words: [u128; 2]) -> Self {
         let mut bytes = [0; 32];
-        for (chunk, word) in bytes.chunks_exact_mut(16).zip(words) {
-            chunk.copy_from_slice(&word.to_be_bytes());
+        for (chunk, word) in bytes.as_chunks_mut().0.iter_mut().zip(words) {
+            *chunk = word.to_be_bytes();
         }
         Self(bytes)
     }
