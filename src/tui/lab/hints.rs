@@ -48,6 +48,9 @@ impl Lab {
             (_, Some(lesson)) if !lesson.presenter.is_incident() => lesson.hints(&self.timeline),
             _ => self.console.hints(),
         };
+        if !is_typing && self.needs_key_to_uncover(layout) {
+            hints.push(Hint::new("task", t!(lesson_key_uncover)));
+        }
         if self.timeline.is_interruptible(self.terminal) {
             hints.insert(0, Hint::new("Ctrl-C", t!(footer_interrupt)));
         } else if self.wants_line() && self.focus == Focus::Prompt && !is_typing {

@@ -158,6 +158,11 @@ impl Lab {
         self.focus == Focus::Prompt && self.console.has_rows_below(self.console_context(), layout.console.height)
     }
 
+    /// Whether long help covers the lesson, and Enter would only turn its page.
+    pub(super) fn needs_key_to_uncover(&self, layout: &Layout) -> bool {
+        self.shows_help() && self.has_more_output(layout) && !self.wants_line()
+    }
+
     /// What Enter does at an empty prompt, if it has more to show.
     pub(super) fn page_hint(&self, layout: &Layout) -> Option<Hint> {
         let lesson = self.lesson.as_ref()?;

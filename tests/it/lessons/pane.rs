@@ -308,6 +308,11 @@ fn an_incident_keeps_its_report_and_the_hints_that_were_paid_for() {
 fn enter_turns_the_pages_of_a_long_help_and_then_returns_to_the_lesson() {
     let mut window = Window::at("01-orchestration", "run", SMALL);
     window.enter("docker service update --help");
+    assert_mentions(&window.last_row(), &["task back to the lesson"]);
+    window.enter("task");
+    assert_mentions(&window.screen(), &["docker run -d"]);
+
+    window.enter("docker service update --help");
     let time = window.lab.timeline().now();
     let mut pages = window.screen();
     while window.last_row().contains("Enter read on") {

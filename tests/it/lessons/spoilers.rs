@@ -88,9 +88,14 @@ fn a_student_who_is_one_scale_from_success_is_not_sent_back() {
 #[test]
 #[ignore = "slow"]
 fn every_hint_that_points_to_help_has_a_search_that_finds_what_the_solution_needs() {
-    let search = compiled(r"`(docker [a-z -]+) --help \| grep (?:-i )?\w+`");
+    let search = compiled(r"`(docker [a-z -]+) --help \| grep (?:-i |-A1 )?\w+`");
     let mut session = Session::new(&WorldConfig::machines(0, 1));
     let terminal = session.open(HostId(0), Some(78));
+    let mut run = |line: &str| {
+        session.type_lines(terminal, line).unwrap();
+        session.run_terminal(terminal, session.world().now() + Duration::from_secs(1));
+        String::from_iter(session.take_output(terminal).into_iter().map(|chunk| chunk.text))
+    };
     let mut searches = 0;
     for entry in &course().lessons {
         for step in &entry.lesson.as_ref().unwrap().steps {
@@ -98,13 +103,17 @@ fn every_hint_that_points_to_help_has_a_search_that_finds_what_the_solution_need
             for hint in entry.words.values().flat_map(|words| &words.steps[&step.id].hints).map(Line::source) {
                 assert_eq!(search.find_iter(hint).count(), hint.matches("--help").count(), "{hint}");
                 for found in search.captures_iter(hint) {
-                    session.type_lines(terminal, found[0].trim_matches('`')).unwrap();
-                    session.run_terminal(terminal, session.world().now() + Duration::from_secs(1));
-                    let output = String::from_iter(session.take_output(terminal).into_iter().map(|chunk| chunk.text));
+                    let line = found[0].trim_matches('`');
+                    let output = run(line);
                     let names = compiled(r"(?m)^ +(?:-\w, )?([a-z-]+)");
                     let mut listed = names.captures_iter(&output).map(|name| name[1].to_owned());
                     assert!(listed.any(|name| needed.contains(&&*name)), "{hint}\n{output}");
                     assert!(output.lines().count() <= 6, "{hint}\n{output}");
+                    // The values of a flag may stand in the row below it.
+                    let fuller = run(&line.replace("grep -A1 ", "grep ").replace("grep ", "grep -A1 "));
+                    for row in compiled(r#"(?m)^ +(--[a-z-]+).*\n {9,}(.*".*)"#).captures_iter(&fuller) {
+                        assert!(!needed.contains(&&row[1]) || output.contains(&row[2]), "{hint}\n{output}");
+                    }
                     searches += 1;
                 }
             }
