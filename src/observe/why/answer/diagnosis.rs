@@ -45,7 +45,7 @@ fn swarm_for(question: &Question<'_>, name: &str) -> Swarm {
     };
     let shown = world.swarm_leader().or_else(|| world.swarm_managers().next()).map(|(host, _)| host);
     let owner = shown.into_iter().chain(world.manager_hosts().map(|host| host.id)).find(|host| has_service(*host));
-    let here = Some(question.here).filter(|_| matches!(name, "" | "last" | "quorum"));
+    let here = matches!(name, "" | "last" | "quorum").then_some(question.here);
     let swarms = world.swarms();
     let chosen =
         [here, owner, shown].into_iter().flatten().find_map(|host| swarms.iter().find(|each| each.contains(host)));

@@ -146,7 +146,10 @@ fn failed_tasks(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
 
 /// A `docker run` whose container did not start or exited.
 fn failed_container(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
-    let host = Some(cx.world.host(command.host)).filter(|_| matches!(command.docker, "run" | "start"))?;
+    if !matches!(command.docker, "run" | "start") {
+        return None;
+    }
+    let host = cx.world.host(command.host);
     let own = host.engine.containers.values().filter(|container| container.own().is_some());
     let container =
         own.filter(|container| container.created_at >= command.started).min_by_key(|container| container.created_at)?;
