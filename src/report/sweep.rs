@@ -18,7 +18,7 @@ const LISTED_SEEDS: usize = 20;
 /// Checks that the end of the text repeats.
 const LISTED_CHECKS: usize = 5;
 /// The columns of [`Summary::measure_rows`].
-pub(super) const MEASURE_COLUMNS: [&str; 9] = ["measure", "n", "missing", "min", "p5", "median", "p95", "p99", "max"];
+pub(super) const MEASURE_COLUMNS: [&str; 9] = ["measure", "n", "unmet", "min", "p5", "median", "p95", "p99", "max"];
 const PERCENTILES: [u32; 6] = [0, 5, 50, 95, 99, 100];
 /// The columns of [`Summary::fault_rows`].
 pub(super) const FAULT_COLUMNS: [&str; 3] = ["random fault", "fired", "seeds"];
