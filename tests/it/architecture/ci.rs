@@ -17,6 +17,7 @@ impl Checkout {
         }
         sandbox.write(".gitignore", "/target\n");
         sandbox.write("src/lib.rs", "one");
+        std::fs::set_permissions(sandbox.0.join(".ci/install-rust"), std::fs::Permissions::from_mode(0o755)).unwrap();
         let checkout = Self(sandbox);
         for tool in ["rustc", "rustup", "docker", "node", "python3"] {
             checkout.script(&format!("bin/{tool}"), "echo $VERSION");
@@ -145,7 +146,10 @@ fn the_checks_use_the_named_version_of_rust_if_it_can_be_installed() {
     let checkout = Checkout::new("version");
     checkout.0.write(".ci/rust-version", "1.2.3\n");
     let uses = |version: &str| format!("test \"$RUSTUP_TOOLCHAIN\" = '{version}'");
-    assert_eq!(checkout.run("features", &[("ACTION", &uses("1.2.3")), ("VERSION", "rustc 9.9.9 (a)")]), Outcome::Passed);
+    assert_eq!(
+        checkout.run("features", &[("ACTION", &uses("1.2.3")), ("VERSION", "rustc 9.9.9 (a)")]),
+        Outcome::Passed
+    );
     assert_eq!(checkout.run("features", &[("ACTION", &uses("")), ("VERSION", "rustc 1.2.3 (a)")]), Outcome::Passed);
     checkout.script("bin/rustup", "exit 1");
     assert_eq!(checkout.run("features", &[("ACTION", &uses("")), ("VERSION", "rustc 9.9.9 (a)")]), Outcome::Passed);
