@@ -28,6 +28,20 @@ impl LessonPresenter {
         };
         commands.into_iter().map(format_line).collect()
     }
+
+    /// Lists commands with every space in them, on which a pattern of `sed` may depend. Only a pane needs them broken.
+    pub(super) fn exact_commands(&self, commands: &[String]) -> String {
+        let mut text = String::new();
+        for command in commands {
+            if self.live && !self.has_panel() && !command.contains('\n') {
+                text += &continued(command, self.width);
+            } else {
+                text += &format!("  {}", command.trim_end());
+            }
+            text.push('\n');
+        }
+        text
+    }
 }
 
 /// Where the shell is within a word.

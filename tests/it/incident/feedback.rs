@@ -68,6 +68,23 @@ fn refused_submissions_and_needless_changes_cost_points() {
 
 #[test]
 #[ignore = "slow"]
+fn the_solution_works_as_a_narrow_pane_shows_it() {
+    for width in [24, 78] {
+        let mut student = Student::with_cause("container-labels");
+        let mut presenter = student.presenter.clone();
+        presenter.live();
+        presenter.resize(width);
+        let notes = presenter.note();
+        let (_, solution) = notes.split_once("Solution:\n").unwrap();
+        student.say(solution.split("\n\n").next().unwrap());
+        student.name_causes();
+        student.say("submit");
+        assert_eq!(result(&student.grade()).0, Outcome::Passed, "{notes}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
 fn hosts_are_listed_as_prose_except_in_commands() {
     let edit = |(path, text): (String, String)| {
         (path, text.replacen("explanation = \"", "explanation = \"%managers% `%managers%` ", 1))

@@ -85,16 +85,12 @@ impl LessonPresenter {
 
     /// Each cause with the commands that brought it about, those that find and repair it, and its lesson.
     pub(in crate::lesson::presenter) fn answer_key_of(&self, dialogue: &Dialogue) -> String {
-        let commands = |lines: &[String]| -> String {
-            let format = |line: &String| if self.live { self.item("  ", line) } else { format!("  {line}\n") };
-            lines.iter().map(format).collect()
-        };
         let mut text = String::new();
         for cause in &dialogue.tracker.incident.causes {
             text += &self.line(t!(incident_cause, name = dialogue.label(&cause.id, self.locale)));
             text += &format!("{}\n\n", self.wrapped(cause.explanation.get(self.locale)));
-            text += &format!("{}{}\n", self.line(t!(incident_what_happened)), commands(&cause.inject));
-            let solution = commands(&cause.evidence) + &commands(&cause.solution);
+            text += &format!("{}{}\n", self.line(t!(incident_what_happened)), self.exact_commands(&cause.inject));
+            let solution = self.exact_commands(&cause.evidence) + &self.exact_commands(&cause.solution);
             text += &format!("{}{solution}\n", self.line(t!(lesson_solution)));
             if !cause.lesson.is_empty() {
                 text += &format!("{}\n", self.line(t!(incident_lesson, lesson = cause.lesson)));
