@@ -193,7 +193,7 @@ impl Store {
         let Some(files) = &self.files else { return Vec::new() };
         let mut notices = Vec::new();
         let student = choice.recording.as_ref().map(|recording| Summary::of(recording).student);
-        if let Some(student) = student.filter(|student| !student.is_empty() && wanted.seed.is_none()) {
+        if let Some(student) = student.as_ref().filter(|student| !student.is_empty() && wanted.seed.is_none()) {
             notices.push(t!(store_resumes_student, student));
         }
         match (wanted.file.map(|path| files.absolute(path)), &choice.file) {
@@ -204,8 +204,12 @@ impl Store {
             _ => {}
         }
         let is_open_finished = choice.recording.as_ref().is_some_and(|recording| wanted.is_finished(recording));
-        // Another random incident is not a second attempt at the earlier one.
-        let is_repeated = |it: &&Stored| wanted.seed.is_some() || it.recording.hidden_inputs() == 0;
+        let student = student.as_deref().or(wanted.owner).unwrap_or_default();
+        // Neither another random incident nor another student's attempt is an earlier one of this work.
+        let is_repeated = |it: &&Stored| {
+            wanted.seed.is_some()
+                || (it.recording.hidden_inputs() == 0 && Summary::of(&it.recording).student == student)
+        };
         if is_open_finished && wanted.entry.is_none() {
             notices.push(t!(store_resumes_finished));
         } else if !is_open_finished && stored.iter().filter(is_repeated).any(|it| wanted.is_finished(&it.recording)) {

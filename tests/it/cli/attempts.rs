@@ -321,3 +321,15 @@ fn a_full_or_closed_standard_output_is_neither_a_panic_nor_a_success() {
         assert!(matches!(closed.status, Some(0 | 1)), "{line}: {}", closed.stderr);
     }
 }
+
+#[test]
+#[ignore = "slow"]
+fn only_a_students_own_finished_attempt_is_mentioned() {
+    let sandbox = classroom("attempts-others");
+    sandbox.run("learn own-scale --student ann", &format!("{BEGIN}{FINISH}"));
+    sandbox.run("learn own-scale --student s1", BEGIN);
+    let notice = "finished this before";
+    let resumed = sandbox.run("learn own-scale --record other.rec", "").stdout;
+    assert!(resumed.contains("s1") && !resumed.contains(notice), "{resumed}");
+    assert!(sandbox.run("learn own-scale --student ann --anew", "").stdout.contains(notice));
+}
