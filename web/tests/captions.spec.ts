@@ -23,12 +23,14 @@ const STEPS: [string, string, string][] = [
   ["rolling web back", "wait 40s", "6 of 6 replicas of web run nginx:1.25"],
 ];
 
-test("each Break and Repair is captioned, and no caption moves the console", async ({ page }) => {
+test("each Break and Repair is captioned, and no caption moves what is below it", async ({ page }) => {
   await openSandbox(page, "#traffic");
   await expect(page.locator(".timeline-speed")).toHaveText("2×");
   const caption = page.locator(".story-caption");
   await expect(caption).toContainText("Break something");
-  const box = await page.locator(".console").boundingBox();
+  // The console itself does move, when the timeline gains its chart of latency.
+  const height = () => page.locator(".suggestions").evaluate((section) => section.clientHeight);
+  const firstHeight = await height();
   for (const [index, [before, wait, after]] of STEPS.entries()) {
     await page.locator(".suggestion").nth(index).click();
     await paused(page);
@@ -38,7 +40,7 @@ test("each Break and Repair is captioned, and no caption moves the console", asy
     await expect(caption).toContainText(after);
     await expect(caption).toBeInViewport({ ratio: 1 });
     await expect(prompt(page)).toBeInViewport();
-    expect(await page.locator(".console").boundingBox()).toEqual(box);
+    expect(await height()).toBe(firstHeight);
     await keepScreenshot(page, `caption-${index}`);
   }
   await shows(page, "The swarm does not have a leader");
