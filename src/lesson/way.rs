@@ -53,7 +53,8 @@ impl Outlook {
         if now.phase() == Phase::Works
             && let Some(route) = now.find_route_beyond(&waited)
         {
-            return Self::new(Way::Commands(route.lines), waiting_helps);
+            let begins_with_wait = route.lines.first().is_some_and(Line::only_waits);
+            return Self::new(Way::Commands(route.lines), waiting_helps || begins_with_wait);
         }
         match now.find_route_after_pause(&waited) {
             Some(route) => Self::new(Way::Commands(route.lines), true),

@@ -105,6 +105,39 @@ fn waiting_is_not_advised_after_the_host_was_booted() {
 
 #[test]
 #[ignore = "slow"]
+fn waiting_is_called_useless_only_where_the_solution_works_without_it() {
+    let mut wrong = Vec::new();
+    for entry in sample(&course().lessons, 4) {
+        let lesson = entry.lesson.as_ref().unwrap();
+        let mut student = Student::before(&entry.folder, &lesson.steps[0].id, None);
+        for step in &lesson.steps {
+            student.begin_step();
+            let mut hasty = student.clone();
+            for (index, line) in step.solution.iter().enumerate() {
+                if hasty.phase() != Phase::Works {
+                    break;
+                }
+                if line.source().starts_with("wait ") && hasty.enter("goal").contains("Waiting does not help") {
+                    let mut copy = hasty.clone();
+                    for line in &step.solution[index + 1..] {
+                        copy.enter(&copy.presenter.guide.text(&copy.timeline, line));
+                    }
+                    let until = copy.timeline.now() + step.within;
+                    copy.presenter.guide.work(&mut copy.timeline, until);
+                    if copy.phase() != Phase::Done {
+                        wrong.push(format!("{}, {}: {}", entry.folder, step.id, line.source()));
+                    }
+                }
+                hasty.enter(&hasty.presenter.guide.text(&hasty.timeline, line));
+            }
+            student.solve();
+        }
+    }
+    assert_eq!(wrong, [""; 0]);
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_solution_that_cannot_work_costs_nothing_and_shows_no_answer() {
     let (screen, _) = sitting("11-typo");
     assert_eq!(advised_lines(screen.rsplit_once("Still to do").unwrap().1), ["back", "back"]);
