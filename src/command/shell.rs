@@ -389,9 +389,7 @@ impl<'a> ShellFrontend<'a> {
         if !self.hints {
             return;
         }
-        let session = self.timeline.present();
-        let suggestion = session.suggestion_after(self.terminal, line);
-        if let Some(text) = suggestion.or_else(|| session.docker_hint(self.terminal)) {
+        if let Some(text) = self.timeline.present().suggestion_after(self.terminal, line) {
             self.notify(&text);
         }
     }

@@ -83,7 +83,7 @@ impl Session {
         self.docker_hint(id).map(|hint| hint.to_string())
     }
 
-    pub(crate) fn docker_hint(&self, id: TerminalId) -> Option<Text> {
+    pub(super) fn docker_hint(&self, id: TerminalId) -> Option<Text> {
         let terminal = self.terminal(id);
         let failed = terminal.failed.as_ref()?;
         hint(&failed.args, &failed.stderr, &|kinds| {

@@ -62,10 +62,17 @@ fn is_command(name: &str) -> bool {
 }
 
 impl Session {
-    /// What to say after a line has failed at a terminal, if it has an unknown command or was damaged by copying.
+    /// What to say after a line has ended at a terminal, if it has an unknown word or was damaged by copying.
     pub(crate) fn suggestion_after(&self, id: TerminalId, line: &str) -> Option<Text> {
+        if !self.is_idle(id) {
+            return None;
+        }
+        self.shell_hint(id, line).or_else(|| self.docker_hint(id))
+    }
+
+    fn shell_hint(&self, id: TerminalId, line: &str) -> Option<Text> {
         let status = self.terminal(id).status;
-        if status == 0 || !self.is_idle(id) {
+        if status == 0 {
             return None;
         }
         if let Some(text) = copying_hint(line).or_else(|| self.suggestion(line)) {

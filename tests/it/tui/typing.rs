@@ -119,6 +119,19 @@ fn an_unknown_command_gets_a_suggestion_in_the_present_and_the_past() {
 }
 
 #[test]
+fn a_mistyped_docker_command_gets_one_suggestion_in_the_present_and_the_past() {
+    for start in ["seek now", "seek 1s"] {
+        let mut lab = swarm();
+        run(&mut lab, "wait 5s", 6);
+        lab.enter(start);
+        run(&mut lab, "docker node ls --quite", 1);
+        run(&mut lab, "echo next", 1);
+        let output = json!(lab.panes())["output"].to_string();
+        assert_eq!(output.matches("`docker node ls --quiet`").count(), 1, "{output}");
+    }
+}
+
+#[test]
 fn kill_and_boot_take_several_hosts_unless_one_is_unknown() {
     let mut lab = swarm();
     for (line, off) in [("kill w1 deamon", ""), ("kill m2 m3", "m2 m3"), ("boot m2 m9", "m2 m3"), ("boot m2 m3", "")] {
