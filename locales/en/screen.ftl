@@ -20,15 +20,26 @@ screen_more_services = Other services: { $count }
 
 ## Tasks and hosts in the Cluster view
 
+# $count: the number of tasks.
 screen_task_pending = pending
+# $count: the number of tasks.
 screen_task_starting = starting
+# $count: the number of tasks.
 screen_task_running = running
+# $count: the number of tasks.
 screen_task_unhealthy = unhealthy
+# $count: the number of tasks.
 screen_task_paused = paused
+# $count: the number of tasks.
 screen_task_stopping = stopping
+# $count: the number of tasks.
 screen_task_failed = failed
+# $count: the number of tasks.
 screen_task_rejected = rejected
+# $count: the number of tasks.
 screen_task_lost = lost
+# $count: the number of tasks.
+screen_task_still_running = still running
 screen_tasks_running = { $running } of { $total } running
 screen_failed_requests = { $count ->
         [one] request failed

@@ -14,15 +14,43 @@ screen_more_services = Других сервисов: { $count }
 
 ## Tasks and hosts in the Cluster view
 
-screen_task_pending = ожидает
-screen_task_starting = запускается
-screen_task_running = работает
-screen_task_unhealthy = неисправна
+screen_task_pending = { $count ->
+        [one] ожидает
+       *[other] ожидают
+    }
+screen_task_starting = { $count ->
+        [one] запускается
+       *[other] запускаются
+    }
+screen_task_running = { $count ->
+        [one] работает
+       *[other] работают
+    }
+screen_task_unhealthy = { $count ->
+        [one] неисправна
+       *[other] неисправны
+    }
 screen_task_paused = на паузе
-screen_task_stopping = завершается
-screen_task_failed = сбой
-screen_task_rejected = отклонена
-screen_task_lost = потеряна
+screen_task_stopping = { $count ->
+        [one] завершается
+       *[other] завершаются
+    }
+screen_task_failed = { $count ->
+        [one] сбой
+       *[other] со сбоем
+    }
+screen_task_rejected = { $count ->
+        [one] отклонена
+       *[other] отклонены
+    }
+screen_task_lost = { $count ->
+        [one] потеряна
+       *[other] потеряны
+    }
+screen_task_still_running = { $count ->
+        [one] ещё работает
+       *[other] ещё работают
+    }
 screen_tasks_running = работает { $running } из { $total }
 screen_failed_requests = { $count ->
         [one] запрос с ошибкой

@@ -87,6 +87,19 @@ fn every_view_shows_the_quorum_of_one_to_seven_managers_in_plain_ascii() {
 }
 
 #[test]
+fn the_state_of_several_tasks_is_plural_in_russian() {
+    let mut lab = swarm();
+    lab.set_locale(Locale::find("ru").unwrap());
+    run(&mut lab, "docker service create -d --name web --replicas 6 nginx", 15);
+    run(&mut lab, "kill w1", 1);
+    shows(&mut lab, NORMAL, &[" потеряна"]);
+    run(&mut lab, "docker service create -d --name api --replicas 12 --constraint node.hostname==w2 nginx", 15);
+    run(&mut lab, "kill w2", 1);
+    let screen = shows(&mut lab, NORMAL, &[" потеряны"]);
+    assert!(!crate::support::compiled(r"\b12 (api )?потеряна").is_match(&screen), "{screen}");
+}
+
+#[test]
 fn quorum_loss_is_explained_and_disappears_on_rewind() {
     let mut lab = swarm();
     run(&mut lab, "docker service create -d --name log --mode global nginx", 1);

@@ -174,7 +174,7 @@ fn task_line(cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect, cell: &Cell) {
     let end = line.right().saturating_sub(overlay::width(&counts)).max(x);
     draw_spans(canvas, end, line, &counts);
     let image = without_digest(&cell.chip.image);
-    let state = (format!(" {}", cell.state), cell.style);
+    let state = (format!(" {}", cell.state.of(1)), cell.style);
     let details = match cell.version(cx) {
         _ if !cell.chip.reasons.is_empty() => {
             cell.chip.reasons.iter().map(|reason| (format!(" ({reason})"), cell.style)).collect()

@@ -2,7 +2,7 @@
 
 use super::overlay::{Spans, count_spans};
 use super::{Panel, Shown};
-use crate::i18n::{Locale, t};
+use crate::i18n::{Locale, Text, t};
 use crate::observe::diagram::{TaskChip, TaskStatus};
 use crate::swarm::object::TaskState;
 use crate::swarm::requests::activity::Counts;
@@ -16,8 +16,7 @@ pub(super) struct Cell {
     pub chip: TaskChip,
     pub subject: Subject,
     pub name: String,
-    /// Its state in a word or two.
-    pub state: &'static str,
+    pub state: StateWord,
     pub style: StyleRole,
 }
 
@@ -25,37 +24,56 @@ pub(super) fn service_style(cx: &ViewContext<'_>, theme: Theme, service: &str) -
     cx.chronicle.service_numbers.get(service).map_or_else(Style::new, |number| theme.service_style(*number))
 }
 
+/// A state in a word or two. Some languages inflect it by the number of tasks.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct StateWord {
+    singular: &'static str,
+    plural: &'static str,
+}
+
+impl StateWord {
+    fn new(locale: Locale, message: fn(usize) -> Text) -> Self {
+        Self { singular: message(1).interned(locale), plural: message(2).interned(locale) }
+    }
+
+    pub fn of(self, tasks: usize) -> &'static str {
+        if tasks == 1 { self.singular } else { self.plural }
+    }
+}
+
 /// The names of the states, translated once for a frame.
 pub(super) struct StateWords {
-    pending: &'static str,
-    starting: &'static str,
-    running: &'static str,
-    unhealthy: &'static str,
-    paused: &'static str,
-    stopping: &'static str,
-    rejected: &'static str,
-    failed: &'static str,
-    lost: &'static str,
+    pending: StateWord,
+    starting: StateWord,
+    running: StateWord,
+    unhealthy: StateWord,
+    paused: StateWord,
+    stopping: StateWord,
+    rejected: StateWord,
+    failed: StateWord,
+    lost: StateWord,
+    still_running: StateWord,
 }
 
 impl StateWords {
     pub fn new(locale: Locale) -> Self {
         Self {
-            pending: t!(screen_task_pending).interned(locale),
-            starting: t!(screen_task_starting).interned(locale),
-            running: t!(screen_task_running).interned(locale),
-            unhealthy: t!(screen_task_unhealthy).interned(locale),
-            paused: t!(screen_task_paused).interned(locale),
-            stopping: t!(screen_task_stopping).interned(locale),
-            rejected: t!(screen_task_rejected).interned(locale),
-            failed: t!(screen_task_failed).interned(locale),
-            lost: t!(screen_task_lost).interned(locale),
+            pending: StateWord::new(locale, |count| t!(screen_task_pending, count)),
+            starting: StateWord::new(locale, |count| t!(screen_task_starting, count)),
+            running: StateWord::new(locale, |count| t!(screen_task_running, count)),
+            unhealthy: StateWord::new(locale, |count| t!(screen_task_unhealthy, count)),
+            paused: StateWord::new(locale, |count| t!(screen_task_paused, count)),
+            stopping: StateWord::new(locale, |count| t!(screen_task_stopping, count)),
+            rejected: StateWord::new(locale, |count| t!(screen_task_rejected, count)),
+            failed: StateWord::new(locale, |count| t!(screen_task_failed, count)),
+            lost: StateWord::new(locale, |count| t!(screen_task_lost, count)),
+            still_running: StateWord::new(locale, |count| t!(screen_task_still_running, count)),
         }
     }
 }
 
 /// The word and the style of a task's state.
-fn state(cx: &Panel<'_>, chip: &TaskChip) -> (&'static str, StyleRole) {
+fn state(cx: &Panel<'_>, chip: &TaskChip) -> (StateWord, StyleRole) {
     let words = cx.state_words;
     match chip.status {
         TaskStatus::Pending => (words.pending, StyleRole::Waiting),
@@ -67,7 +85,7 @@ fn state(cx: &Panel<'_>, chip: &TaskChip) -> (&'static str, StyleRole) {
         TaskStatus::Failed if chip.state == TaskState::Rejected => (words.rejected, StyleRole::Bad),
         TaskStatus::Failed => (words.failed, StyleRole::Bad),
         TaskStatus::ReportedOnly => (words.lost, StyleRole::Differs),
-        TaskStatus::ActualOnly => (cx.words.truly_runs, StyleRole::Differs),
+        TaskStatus::ActualOnly => (words.still_running, StyleRole::Differs),
     }
 }
 
@@ -105,7 +123,7 @@ impl Cell {
     /// Draws the name, and returns the next column.
     pub fn draw_name(&self, cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect) -> u16 {
         // A long name gives way to a state other than "running".
-        let state = if self.is_healthy() { 0 } else { (columns(self.state) + 1).min(line.width / 2) };
+        let state = if self.is_healthy() { 0 } else { (columns(self.state.of(1)) + 1).min(line.width / 2) };
         canvas.styled(
             line.x,
             line.y,

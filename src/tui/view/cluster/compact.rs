@@ -1,6 +1,6 @@
 //! The compact layouts for large clusters: one line per host or, if that does not fit, one cell per host.
 
-use super::cell::{Cell, cells, service_style};
+use super::cell::{Cell, StateWord, cells, service_style};
 use super::overlay::{self, Spans, draw_spans};
 use super::{Panel, Shown};
 use crate::i18n::t;
@@ -159,7 +159,7 @@ fn words<'a>(cx: &Panel<'_>, theme: Theme, cells: &'a [Cell], label: Label, with
             });
         }
         if !cell.is_healthy() {
-            notes.push((format!(" {}", cell.state), cell.style));
+            notes.push((format!(" {}", cell.state.of(cells.len())), cell.style));
         }
         if with_notes {
             notes.extend(cell.chip.reasons.last().map(|reason| (format!(" ({reason})"), cell.style)));
@@ -202,9 +202,9 @@ pub(super) fn task_line(cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect, cel
 
 /// Says how many tasks are in each state.
 fn task_count(cx: &Panel<'_>, canvas: &mut Canvas<'_>, line: Rect, cells: &[Cell]) {
-    let mut states: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut states: BTreeMap<StateWord, usize> = BTreeMap::new();
     cells.iter().for_each(|cell| *states.entry(cell.state).or_default() += 1);
-    let states: Vec<String> = states.iter().map(|(state, count)| format!("{count} {state}")).collect();
+    let states: Vec<String> = states.iter().map(|(state, count)| format!("{count} {}", state.of(*count))).collect();
     let running =
         cells.iter().filter(|cell| matches!(cell.chip.status, TaskStatus::Running | TaskStatus::ActualOnly)).count();
     let total = cells.len();

@@ -319,7 +319,7 @@ impl<'a> Picture<'a> {
                 (vec![t!(mesh_dead_host, host = host.name), t!(mesh_dead), t!(mesh_dead_short)], StyleRole::Bad)
             }
             BackendState::Dead => (vec![t!(mesh_dead), t!(mesh_dead_short)], StyleRole::Bad),
-            BackendState::Stopping => (vec![t!(screen_task_stopping)], StyleRole::Waiting),
+            BackendState::Stopping => (vec![t!(screen_task_stopping, count = 1)], StyleRole::Waiting),
             BackendState::Unlisted => (vec![t!(mesh_unlisted)], StyleRole::Waiting),
             BackendState::Removed => (vec![t!(mesh_removed)], StyleRole::Ghost),
             BackendState::Running if !self.is_chosen(backend) => (Vec::new(), StyleRole::Plain),
