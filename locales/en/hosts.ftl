@@ -12,3 +12,15 @@ hosts_vagrant_needs_name = name one host, as in `vagrant ssh { $example }`
 hosts_hostnamectl_usage = the lab has only `hostnamectl set-hostname NAME` and `hostnamectl hostname`
 hosts_rename_invalid = the lab cannot use the host name `{ $name }`: it needs a unique name of up to 63 letters, digits and `-`
 hosts_rename_in_swarm = renaming a node of a swarm is not modelled; rename the host before it joins, or start the lab with `--hosts NAME,NAME`
+
+## The table of `hosts`
+
+hosts_column_host = HOST
+hosts_column_address = ADDRESS
+hosts_column_power = POWER
+hosts_column_daemon = DAEMON
+hosts_column_containers = CONTAINERS
+hosts_power_on = on
+hosts_power_off = off
+hosts_daemon_running = running
+hosts_daemon_paused = paused

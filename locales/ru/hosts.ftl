@@ -12,3 +12,15 @@ hosts_vagrant_needs_name = укажите один хост, например `v
 hosts_hostnamectl_usage = в лаборатории есть только `hostnamectl set-hostname NAME` и `hostnamectl hostname`
 hosts_rename_invalid = имя хоста `{ $name }` не подходит для лаборатории: нужно уникальное имя из латинских букв, цифр и `-`, не длиннее 63 символов
 hosts_rename_in_swarm = переименование узла кластера не моделируется; переименуйте хост до присоединения или запустите лабораторию с `--hosts NAME,NAME`
+
+## The table of `hosts`
+
+hosts_column_host = ХОСТ
+hosts_column_address = АДРЕС
+hosts_column_power = ПИТАНИЕ
+hosts_column_daemon = ДЕМОН
+hosts_column_containers = КОНТЕЙНЕРЫ
+hosts_power_on = вкл.
+hosts_power_off = выкл.
+hosts_daemon_running = работает
+hosts_daemon_paused = на паузе

@@ -22,7 +22,7 @@ use super::timeline::NOW;
 use super::{Directive, Mark, Session, TerminalId};
 use crate::docker::{Input as ClientInput, TERMINAL};
 use crate::engine::Duration;
-use crate::i18n::{Text, t};
+use crate::i18n::{Locale, Text, ToText, t};
 use crate::net::HostId;
 use crate::observe::{Root, View, WorldView, look, reach};
 use crate::predicate::{Condition, Verdict, Watcher};
@@ -361,7 +361,7 @@ impl Session {
                 }
                 Fault::Image { reference: image.clone(), behaviour, before }
             }
-            Verb::Hosts => return Ok(Some(self.host_table().into())),
+            Verb::Hosts => return Ok(Some(self.host_table())),
             Verb::Note { .. } if self.is_aside => return Err(t!(travel_read_only, at = self.world.now())),
             Verb::Note { text } => {
                 // A lesson's checks read the time and are evaluated after each event, so they need a steady supply.
@@ -448,25 +448,33 @@ impl Session {
         }
     }
 
-    fn host_table(&self) -> String {
-        let view = WorldView(&self.world);
-        let mut table = format!("{:<12} {:<15} {:<8} {:<9} {}\n", "HOST", "ADDRESS", "POWER", "DAEMON", "CONTAINERS");
-        for host in view.hosts().iter() {
+    fn host_table(&self) -> Text {
+        let heading = [
+            t!(hosts_column_host),
+            t!(hosts_column_address),
+            t!(hosts_column_power),
+            t!(hosts_column_daemon),
+            t!(hosts_column_containers),
+        ];
+        let mut rows = vec![heading];
+        for host in WorldView(&self.world).hosts().iter() {
             let Some(id) = self.world.host_named(&host.name) else { continue };
-            let running = self.world.host(id).engine.containers.values().filter(|c| c.runs()).count();
-            table += &format!(
-                "{:<12} {:<15} {:<8} {:<9} {}\n",
-                host.name,
-                self.world.host(id).addr,
-                if host.up { "on" } else { "off" },
-                match (host.daemon, host.paused) {
-                    (_, true) => "paused",
-                    (true, _) => "running",
-                    (false, _) => "-",
-                },
-                running
-            );
+            let machine = self.world.host(id);
+            let power = if host.up { t!(hosts_power_on) } else { t!(hosts_power_off) };
+            let daemon = match (host.daemon, host.paused) {
+                (_, true) => t!(hosts_daemon_paused),
+                (true, _) => t!(hosts_daemon_running),
+                (false, _) => "-".into(),
+            };
+            let running = machine.engine.containers.values().filter(|container| container.runs()).count();
+            rows.push([host.name.to_text(), machine.addr.to_text(), power, daemon, running.to_text()]);
         }
-        table
+        Text::deferred(move |locale| rows.iter().map(|row| host_row(row, locale)).collect())
     }
+}
+
+/// The columns have fixed widths, on which scripts may rely.
+fn host_row(cells: &[Text; 5], locale: Locale) -> String {
+    let [name, address, power, daemon, containers] = cells.each_ref().map(|cell| cell.render(locale));
+    format!("{name:<12} {address:<15} {power:<8} {daemon:<9} {containers}\n")
 }

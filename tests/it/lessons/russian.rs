@@ -1,5 +1,6 @@
 //! What a Russian student reads: the lab's own errors, and the glossary's terms in the interface.
 
+use super::straying::Student;
 use super::*;
 use crate::support::{ProcessOutput, compiled, sample};
 use crate::tui::live::Ui;
@@ -134,6 +135,39 @@ fn the_shell_explains_mistyped_lines_in_its_language() {
     }
 }
 
+/// Types the solutions of each lesson, and reads what its lab commands print.
+#[test]
+#[ignore = "slow"]
+fn the_lab_commands_of_the_solutions_answer_in_russian() {
+    let mut english = Vec::new();
+    for entry in sample(&course().lessons, 5) {
+        let lesson = entry.lesson.as_ref().unwrap();
+        let mut student = Student::before(&entry.folder, &lesson.steps[0].id, None);
+        for step in &lesson.steps {
+            student.begin_step();
+            let (mut timeline, mut guide) = (student.timeline.clone(), student.presenter.guide.clone());
+            timeline.set_locale(Locale::find("ru").unwrap());
+            for line in &step.solution {
+                let line = guide.text(&timeline, line);
+                let until = timeline.now() + Duration::from_minutes(30);
+                guide.enter(&mut timeline, guide.learner, &line).unwrap();
+                guide.run_terminal(&mut timeline, guide.learner, until);
+                let output = String::from_iter(timeline.take_output(guide.learner).into_iter().map(|chunk| chunk.text));
+                let name = line.split(' ').next().unwrap();
+                if !table().iter().any(|command| command.name == name) || line.contains("docker") {
+                    continue;
+                }
+                // Below their first row, these two quote Docker's messages and the names of Raft's variables.
+                let rows = output.lines().take(if matches!(name, "why" | "look") { 1 } else { usize::MAX });
+                let rows = rows.filter(|row| !compiled("[а-яА-Я]|^$").is_match(row));
+                english.extend(rows.map(|row| format!("{}, `{line}`: {row}", entry.folder)));
+            }
+            student.solve();
+        }
+    }
+    assert!(english.is_empty(), "{english:#?}");
+}
+
 #[test]
 fn pipes_and_recordings_get_errors_in_english() {
     let [english, russian] = ["en", "ru"].map(|code| {
@@ -148,6 +182,20 @@ fn pipes_and_recordings_get_errors_in_english() {
         session.recording().to_text()
     });
     assert_eq!(english, russian);
+}
+
+#[test]
+fn the_table_of_hosts_is_russian_on_the_screen_and_english_in_a_pipe() {
+    let mut session = Session::new(&WorldConfig::swarm(1, 1, 1));
+    session.set_locale(Locale::find("ru").unwrap());
+    let terminal = session.open(HostId(0), None);
+    let [shown, piped] = ["kill w1; hosts", "(hosts) | grep w1"].map(|line| {
+        session.type_lines(terminal, line).unwrap();
+        session.run_terminal(terminal, Time::ZERO + Duration::from_secs(1));
+        String::from_iter(session.take_output(terminal).into_iter().map(|chunk| chunk.text))
+    });
+    assert!(shown.contains("выкл.") && !compiled("[A-Za-z]{2}").is_match(&shown), "{shown}");
+    assert_eq!(piped, "w1           10.90.0.101     off      -         0\n");
 }
 
 /// The text of each Russian message file, without IDs, code, arguments and comments.
