@@ -46,7 +46,7 @@ lesson_way_back = The lesson's solution does not work here, even after `again`, 
         [1] once
        *[other] { $times } times
     } to return to step { $number }, at no cost.
-lesson_way_unknown = The lesson's solution does not work from this state, even after `again` or `back`. Continue your own way, or start the lesson anew.
+lesson_way_unknown = The lesson's solution does not work from this state, even after `again` or `back`. Continue your own way, or start the lesson from the beginning.
 lesson_way_spoiled = After { $cause }, the lesson's solution for step { $number } no longer works. Type `again` to repeat this step, or press Enter to continue your own way.
 lesson_failed_go_back = This attempt failed, and `again` does not help, because of { $cause }. Type `back` { $times ->
         [1] once

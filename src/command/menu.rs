@@ -21,7 +21,7 @@ pub fn welcome() -> u8 {
     let Some(config) = screen::config(locale(None)) else { return 2 };
     let mut last: Option<PathBuf> = None;
     loop {
-        // What the user has done in a scenario is saved as a lab, so the list is read anew.
+        // What the user has done in a scenario is saved as a lab, so the list is read again.
         let store = saving::store(None);
         let saved = store.list(None);
         let progress = saved.progress(saving::recorded_progress().unwrap_or_default());

@@ -1,4 +1,5 @@
-//! Typing at the prompt: the prompt's text, completion, history, Ctrl-C, hints after a mistake, and which lines are read-only.
+//! Typing at the prompt: the prompt's text, completion, history, Ctrl-C and Ctrl-D, hints after a mistake, and which lines
+//! are read-only.
 //!
 //! This file records typed lines, applies the notes and markers among them, and passes them to a terminal. The grammar
 //! of a line is in `shell`, and `interpreter` runs it.

@@ -7,7 +7,7 @@ use crate::lesson::suggestions::Suggestions;
 use crate::session::Timeline;
 use unicode_width::UnicodeWidthStr;
 
-/// How much the pane shows of a step in progress. Each line sets it anew.
+/// How much the pane shows of a step in progress. Each line resets it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Detail {
     Task,

@@ -4,7 +4,8 @@
 //! `subject` resolves the name and finds the newest trace record about it. `cause` maps each kind of record to the kind that
 //! can produce it, so a chain never includes an event that merely happened at the same time. The folders have the steps
 //! for each kind of object, and add contributing causes such as an image or an earlier change of the service. `describe`
-//! words a record, and `verify` checks the result by replay. Some rules use the notes about waiting tasks and elections too.
+//! words a record, `lines` chooses the records to show, and `verify` checks the result by replay. Some rules use the notes
+//! about waiting tasks and elections too.
 
 mod cause;
 pub(super) mod cluster;

@@ -1,7 +1,7 @@
 //! Lab commands (verbs): fault injection, observation and timeline control, alongside docker's commands.
 //!
-//! This module only parses them. Help, error messages and completion all derive from [`table`]. See
-//! docs/internals/architecture.md §4.
+//! This module only parses them. Help, error messages and completion all derive from the [`table`] in `help`.
+//! See docs/internals/architecture.md §4.
 
 mod command;
 mod extent;

@@ -75,7 +75,7 @@ impl<'a> History<'a> {
         self.records[..index].iter().rposition(|record| predicate(&record.what))
     }
 
-    /// Like `birth`, but 0 if the creation record has expired.
+    /// Like [`Self::creation_record`], but 0 if the creation record has expired.
     pub(in crate::observe::why) fn creation_or_start(&self, index: usize, key: TaskKey) -> usize {
         self.creation_record(index, key).unwrap_or(0)
     }
