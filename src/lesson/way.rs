@@ -2,7 +2,7 @@
 
 use super::rehearsal::{Player, Route, changes_something};
 use super::spoiler::Spoiler;
-use super::{Guide, Line, Phase, Step};
+use super::{Guide, Line, Phase, Step, seat};
 use crate::session::{Input, Marker, Timeline, is_read_only_line};
 
 /// The cheapest way that has completed the step on a copy.
@@ -53,8 +53,8 @@ impl Outlook {
         if now.phase() == Phase::Works
             && let Some(route) = now.find_route_beyond(&waited)
         {
-            let begins_with_wait = route.lines.first().is_some_and(Line::only_waits);
-            return Self::new(Way::Commands(route.lines), waiting_helps || begins_with_wait);
+            let waiting_helps = waiting_helps || begins_with_wait(&route.lines) || now.can_continue_with_wait();
+            return Self::new(Way::Commands(route.lines), waiting_helps);
         }
         match now.find_route_after_pause(&waited) {
             Some(route) => Self::new(Way::Commands(route.lines), true),
@@ -93,6 +93,12 @@ pub(super) fn spoiled_step(guide: &Guide, timeline: &Timeline) -> Option<usize> 
     let (last, _) = later.find(|(_, step)| changes_cluster(step))?;
     let spoiled = Player::branch(guide, timeline).solve_through(last).err()?;
     Player::restarted(guide, timeline)?.solve_through(last).is_ok().then_some(spoiled)
+}
+
+/// Whether the lines wait before their first command, apart from a switch of host.
+fn begins_with_wait(lines: &[Line]) -> bool {
+    let mut lines = lines.iter().filter(|line| !seat::only_switches_host(line));
+    lines.next().is_some_and(Line::only_waits) && !lines.all(Line::only_waits)
 }
 
 fn changes_cluster(step: &Step) -> bool {
@@ -134,6 +140,13 @@ impl Player {
             && (now.lacks(present).len() < then.lacks(past).len()
                 || (now.lacks_only_queries(present) && !then.lacks_only_queries(past))
                 || now.failed_trials_at() > then.failed_trials_at())
+    }
+
+    /// Whether the solution can be continued from one of its waits. The first route that works may instead repeat a
+    /// command that the student has typed.
+    fn can_continue_with_wait(&self) -> bool {
+        let mut rests = self.rests_of_solution().into_iter().filter(|lines| begins_with_wait(lines));
+        rests.any(|lines| self.try_route(lines).is_some())
     }
 
     /// Like [`Self::find_route`]. Lines that only wait continue from `waited`, so that its time need not pass again.
