@@ -1,7 +1,5 @@
 //! Gossip benchmarks: `cargo bench --bench gossip`. `items/s` is virtual seconds per real second.
 
-#![allow(deprecated, reason = "a benchmark reaches some internals only by their released names")]
-
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use swarmlab::engine::Duration;
@@ -17,10 +15,10 @@ const NETWORK: NetworkId = NetworkId(1);
 
 /// A converged cluster: every host owns one record, and all broadcasts have finished.
 fn cluster(hosts: u16, fidelity: Fidelity) -> Cluster {
-    let mut cluster = Cluster::standing(1, hosts, NETWORK, fidelity);
+    let mut cluster = Cluster::converged(1, hosts, NETWORK, fidelity);
     (0..hosts).for_each(|host| cluster.put(host, NETWORK, Key(0, 0), 1));
     cluster.run(Duration::from_secs(120));
-    cluster.take_news();
+    cluster.take_events();
     cluster
 }
 
@@ -49,14 +47,14 @@ fn update_each_second_for_100(bencher: Bencher<'_, '_>, fidelity: Fidelity) {
 /// Propagates one new record to all of 1,000 hosts. `items/s` is records per second.
 #[divan::bench(args = [Fidelity::Packets, Fidelity::Quick], sample_count = 10, sample_size = 1)]
 fn one_record_for_1000(bencher: Bencher<'_, '_>, fidelity: Fidelity) {
-    let cluster = Cluster::standing(1, 1_000, NETWORK, fidelity);
+    let cluster = Cluster::converged(1, 1_000, NETWORK, fidelity);
     bencher.counter(ItemsCount::new(1u64)).with_inputs(|| cluster.clone()).bench_local_refs(|cluster| {
         cluster.put(0, NETWORK, Key(0, 1), 1);
         let mut received = 0;
         while received < 999 {
             cluster.run(Duration::from_millis(100));
             received +=
-                cluster.take_news().iter().filter(|(_, _, event)| matches!(event, GossipEvent::Appeared(..))).count();
+                cluster.take_events().iter().filter(|(_, _, event)| matches!(event, GossipEvent::Appeared(..))).count();
         }
     });
 }

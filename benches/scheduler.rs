@@ -1,7 +1,5 @@
 //! Scheduler benchmarks: `cargo bench --bench scheduler`. The cost per task must not grow with the number of tasks.
 
-#![allow(deprecated, reason = "a benchmark reaches some internals only by their released names")]
-
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use std::net::Ipv4Addr;
@@ -201,7 +199,7 @@ fn one_more(bencher: Bencher) {
             let mut out = Outbox::default();
             scheduler.watch(&event, &state, Time::ZERO, &mut out);
             scheduler.watch(&Event::Commit, &state, Time::ZERO, &mut out);
-            scheduler.alarm(&state, now, &mut out);
+            scheduler.on_timer(&state, now, &mut out);
             scheduler.write(&mut tx);
             assert_eq!(tx.len(), 1);
             (scheduler, tx)

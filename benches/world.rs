@@ -70,7 +70,7 @@ fn advance(world: &mut World, seconds: i64) {
     let end = world.now() + Duration::from_secs(seconds);
     while !world.run_until(end) {
         assert_eq!(world.violation(), None);
-        world.take_told();
+        world.take_client_events();
     }
 }
 

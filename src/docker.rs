@@ -38,7 +38,6 @@ mod testing;
 mod tests;
 mod value;
 
-pub use crate::compat::client::Effect;
 pub(crate) use command_line::{CommandLine, GivenFlag};
 pub use complete::{Completion, CompletionSet, Objects, complete};
 pub(crate) use daemon_address::{DOCKER_HOST, DaemonAddress, DialError, is_daemon_socket};
@@ -47,8 +46,6 @@ pub use http::{ApiCall, BodyFormat, ResponseHead, ResponsePart};
 pub(crate) use prepared::{PreparedCommand, ServiceTemplate, ServiceValues};
 pub use script::{DETACH_KEYS, TERMINAL};
 
-#[doc(hidden)]
-pub use crate::compat::aliases::docker::*;
 use crate::i18n::Text;
 use crate::swarm::api::{Answer, ExecResult, Request, Response, ShellState, call, json, template};
 use invocation::{Invocation, Resolved};
@@ -119,7 +116,7 @@ pub(crate) const SHELL_VERBS: [&str; 4] = ["attach", "exec", "run", "start"];
 
 /// What the session must do for a client.
 #[derive(Clone, Debug)]
-pub(crate) enum Action {
+pub enum Action {
     /// Send a call to the daemon. The response repeats the ID in `request`.
     Call {
         request: u64,
@@ -239,7 +236,7 @@ struct ProgressState {
 
 impl Client {
     /// Starts a process. `args` excludes `docker`; `now` is virtual time in nanoseconds. `prepared` saves parsing `args`.
-    pub(crate) fn spawn(
+    pub fn spawn(
         args: &[String],
         prepared: Option<PreparedCommand>,
         environment: Environment,
@@ -296,7 +293,7 @@ impl Client {
     }
 
     /// Handles an input. Unexpected inputs, and all inputs after exit, are ignored.
-    pub(crate) fn handle(&mut self, input: Input, now: i64) -> Vec<Action> {
+    pub fn handle(&mut self, input: Input, now: i64) -> Vec<Action> {
         match (&mut self.state, input) {
             (State::Ended, _) => Vec::new(),
             (State::Http(exchange), input) => {
@@ -380,7 +377,7 @@ impl Client {
     }
 
     /// Handles a private reply to a request. An unexpected one is ignored.
-    pub(crate) fn handle_reply(&mut self, request: u64, reply: Arc<call::Reply>, now: i64) -> Vec<Action> {
+    pub fn handle_reply(&mut self, request: u64, reply: Arc<call::Reply>, now: i64) -> Vec<Action> {
         match &mut self.state {
             State::Http(exchange) => {
                 let step = exchange.handle_reply(request, &reply);

@@ -46,8 +46,6 @@ mod wheel;
 pub(crate) mod work;
 
 #[doc(hidden)]
-pub use crate::compat::aliases::engine::*;
-#[doc(hidden)]
 pub use checkpoint::{Checkpoints, Replay};
 pub(crate) use distribution::Distribution;
 #[doc(hidden)]

@@ -4,6 +4,8 @@
 //! signature from each English message, so a wrong id or argument is a compile error and an unused message is a
 //! warning.
 
+pub(crate) mod wording;
+
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
 use std::cmp::Ordering;
@@ -114,7 +116,7 @@ impl Default for Locale {
 
 /// Text whose language is not chosen yet. `Display` renders it in English.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Text {
+pub enum Text {
     /// The same in every language: a name, a command, or Docker's own output.
     Verbatim(String),
     /// A count, which selects plural forms.

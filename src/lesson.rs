@@ -45,10 +45,6 @@ use crate::scenario::Scenario;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::lesson::*;
-#[allow(deprecated)]
-pub use crate::compat::phrases::{Phrases, phrases};
 pub use crate::scenario::{Problem, ScenarioErrors as FileErrors};
 pub use crate::session::directive::NOTE_PREFIX;
 pub use attempt::Attempt;
@@ -61,7 +57,7 @@ pub use input::other_layout;
 pub use line::Line;
 pub use notice::Notice;
 pub use presenter::{IDLE_ADVANCE, InputResult, LessonPresenter, is_error_output, letter, outcomes, wrap};
-pub(crate) use presenter::{OpenTrial, PANEL_WIDTH, Panel, TrialInput, field_labels, is_hidden_output};
+pub(crate) use presenter::{OpenTrial, PANEL_WIDTH, Panel, TrialInput, is_hidden_output};
 #[cfg(feature = "native")]
 pub(crate) use read::has_fading_guidance;
 pub use replay::{Claim, Follower};

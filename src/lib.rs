@@ -30,6 +30,7 @@
 //! simulator's internals are hidden from it. They are kept public for compatibility with programs written against
 //! earlier releases, and gain no new items. `swarmlab docs architecture` describes them.
 
+#![allow(missing_docs)]
 #![cfg_attr(not(feature = "native"), allow(dead_code, reason = "some items serve only the command line"))]
 
 // Modules are hidden only from rustdoc, because a plain `#[doc(hidden)]` would turn `missing_docs` off in them.
@@ -38,7 +39,6 @@ mod args;
 mod browser;
 #[cfg(feature = "native")]
 mod command;
-mod compat;
 #[cfg_attr(doc, doc(hidden))]
 pub mod docker;
 #[cfg_attr(doc, doc(hidden))]
@@ -64,7 +64,7 @@ pub mod raft;
 pub mod report;
 pub mod scenario;
 pub mod session;
-mod shell;
+pub mod shell;
 mod store;
 #[cfg_attr(doc, doc(hidden))]
 pub mod swarm;

@@ -13,8 +13,8 @@
 //! not affect another, and raising a link's loss rate does not change its latencies.
 
 mod address;
-mod compat;
 mod connection;
+mod earlier_model;
 mod fault;
 mod path;
 mod quality;
@@ -25,8 +25,6 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::net::*;
 use crate::engine::{Duration, Seed, Time};
 use address::Addresses;
 pub(crate) use address::{DEFAULT_PREFIX, Interface};
@@ -107,7 +105,7 @@ pub struct Net {
     /// When each host that is off or offline was last on the network.
     vanished: BTreeMap<HostId, Time>,
     /// Set while stored work of an earlier model is replayed.
-    earlier_model: Option<compat::EarlierModel>,
+    earlier_model: Option<earlier_model::EarlierModel>,
     ignores_round_trips: bool,
 }
 

@@ -39,8 +39,6 @@ use crate::engine::Time;
 use crate::swarm::world::World;
 use crate::swarm::world::load::RequestStats;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::observe::*;
 pub use fields::{Field, Kind, Object, RootDoc, documentation, roots};
 pub(crate) use fields::{LIVE, RELEASE, REQUESTS, USAGE};
 pub use nearest::nearest;

@@ -51,8 +51,6 @@ use crate::observe::{Root, View};
 use crate::shell::{LocatedError, ShellError};
 use syntax::Scope;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::predicate::*;
 pub(crate) use crate::observe::why::focus::{Focus, Subject};
 pub(crate) use blind_spot::{BlindSpot, BlindSpotKind};
 pub(crate) use claims::Claim;

@@ -27,8 +27,6 @@ use crate::engine::Time;
 use crate::scenario::run::Run;
 use crate::scenario::{ExpectationOutcome, Measured, Scenario};
 
-#[doc(hidden)]
-pub use crate::compat::aliases::report::*;
 pub use html::html;
 pub use run::RunReport;
 pub use story::story;

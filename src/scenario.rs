@@ -60,12 +60,8 @@ use crate::swarm::scheduler::Policy;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::compat::shell::{released_list, syntax::List};
 use crate::engine::Duration;
-use crate::session::shell::parse_script;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::scenario::*;
 #[doc(hidden)]
 pub use crate::swarm::daemon::image::Catalogue;
 #[doc(inline)]
@@ -159,23 +155,14 @@ pub struct Step {
     pub on: String,
     /// The source text of the commands.
     pub run: Arc<str>,
-    /// The parsed commands.
-    pub list: Arc<List>,
     /// The repetition schedule, if any.
     pub repeat: Option<Repeat>,
 }
 
 impl Step {
-    /// An unnamed step that runs a generated line once. Panics if the line has a syntax error.
+    /// An unnamed step that runs a generated line once.
     pub(crate) fn generated(at: Duration, host: &str, line: &str) -> Self {
-        let list = released_list(line, &parse_script(line).expect("generated commands are valid"));
-        Self { list, ..Self::unparsed(at, host, line) }
-    }
-
-    /// Like [`Self::generated`] with an empty `list`, which a run does not read.
-    pub(crate) fn unparsed(at: Duration, host: &str, line: &str) -> Self {
-        let list = Default::default();
-        Self { name: None, at, jitter: Duration::ZERO, on: host.to_owned(), run: line.into(), list, repeat: None }
+        Self { name: None, at, jitter: Duration::ZERO, on: host.to_owned(), run: line.into(), repeat: None }
     }
 }
 

@@ -23,10 +23,7 @@ mod timeline;
 mod typing;
 mod verbs;
 
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use crate::compat::shell::is_reading;
-pub(crate) use crate::compat::wording::Wording;
+pub(crate) use crate::i18n::wording::Wording;
 pub(crate) use crate::shell::Transcript;
 #[doc(hidden)]
 pub use command_log::CompletedCommand;
@@ -49,7 +46,6 @@ use interpreter::editor::EDITORS;
 #[doc(hidden)]
 pub use interpreter::editor::{EditRequest, FileCheck, MAX_EDIT_BYTES};
 pub(crate) use interpreter::host_programs;
-pub(crate) use recording::LabRecording;
 pub(crate) use recording::directive;
 pub(crate) use recording::directive::{Directive, Handover, Marker};
 #[cfg(feature = "native")]
@@ -66,7 +62,6 @@ pub(crate) use rerun::undisturbed;
 pub(crate) use restriction::lesson_limits;
 pub use terminal::Chunk;
 pub(crate) use terminal::PreparedLine;
-pub(crate) use terminal::notice;
 #[doc(hidden)]
 pub use terminal::pace::Pace;
 #[doc(hidden)]
@@ -90,8 +85,6 @@ pub(crate) use verbs::diagnosis::AssessmentCache;
 #[doc(hidden)]
 pub use verbs::scheduling;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::session::*;
 use crate::docker::TERMINAL;
 use crate::engine::{Fingerprint, Replay, Seed, Time};
 use crate::i18n::Locale;
@@ -257,6 +250,7 @@ impl Session {
             marks: self.marks.clone(),
             end: self.moment(),
             fingerprint: Some(self.world.env.kernel.fingerprint()),
+            setup: self.storable_setup(),
         }
     }
 
@@ -357,7 +351,7 @@ impl Session {
     }
 
     /// The pending requests for real files or terminal input.
-    pub(crate) fn file_requests(&self) -> Vec<FileRequest> {
+    pub fn file_requests(&self) -> Vec<FileRequest> {
         let request = |id: &TerminalId| match self.terminals[id.0].process.as_ref()? {
             Process::Put { local, .. } => Some(FileRequest { terminal: *id, local: local.clone() }),
             Process::Docker { machine, .. } if machine.awaits_terminal_input() => {
@@ -380,7 +374,7 @@ impl Session {
     }
 
     /// Supplies the contents of the real file that a terminal is waiting for, or the read error.
-    pub(crate) fn supply_input(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
+    pub fn supply_input(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         if self.edited_file(id).is_some() {
             return self.on_editor_input(id, content);
         }
@@ -390,7 +384,7 @@ impl Session {
     }
 
     /// Fails all pending file requests and editors with `reason` and drops pending saves. For front ends without file access.
-    pub(crate) fn refuse_file_requests(&mut self, reason: &str) {
+    pub fn refuse_file_requests(&mut self, reason: &str) {
         self.saves.clear();
         for id in self.file_requests().into_iter().map(|request| request.terminal).chain(self.editing_terminals()) {
             self.supply_input(id, Err(reason.to_owned()));

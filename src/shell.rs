@@ -14,7 +14,7 @@ pub(crate) mod limits;
 mod parser;
 mod pattern;
 pub(crate) mod socket;
-pub(crate) mod syntax;
+pub mod syntax;
 mod system;
 mod text;
 mod tools;

@@ -43,7 +43,7 @@ use crate::i18n::Text;
 use crate::lesson::grade::Score;
 use crate::lesson::progress::State;
 use crate::lesson::{Claim, Flow};
-use crate::session::LabRecording;
+use crate::session::Recording;
 use serde::{Deserialize, Serialize};
 use std::any::Any;
 use std::cmp::Reverse;
@@ -100,7 +100,7 @@ pub(crate) struct Summary {
 
 impl Summary {
     /// The part that a recording tells without a replay.
-    fn of(recording: &LabRecording) -> Self {
+    fn of(recording: &Recording) -> Self {
         let Some((_, claim)) = Claim::of(recording) else {
             return Self { last_command: history::last_command(recording), ..Self::default() };
         };
@@ -140,12 +140,12 @@ pub(crate) struct Entry {
 }
 
 impl Entry {
-    pub(crate) fn recording(&self) -> Option<LabRecording> {
-        LabRecording::parse(&self.text).ok()
+    pub(crate) fn recording(&self) -> Option<Recording> {
+        Recording::parse(&self.text).ok()
     }
 
     /// The recording, unless the entry is [`Damaged`].
-    fn intact_recording(&self) -> Option<LabRecording> {
+    fn intact_recording(&self) -> Option<Recording> {
         if self.summary.bytes > Some(self.text.len()) {
             return None;
         }

@@ -59,9 +59,6 @@ pub mod theme;
 pub mod view;
 mod welcome;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::tui::*;
-pub use crate::compat::menu::Chosen;
 pub use diagram::{DiagramInput, DiagramSubject};
 pub(crate) use diagram::{Menu, Picture};
 pub use lab::graphical::PaneInput;

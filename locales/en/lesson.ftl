@@ -39,7 +39,6 @@ lesson_prediction = Your prediction
 lesson_prediction_correct = Your prediction (correct)
 lesson_prediction_incorrect = Your prediction (incorrect)
 lesson_result = Result
-lesson_inconclusive = Inconclusive in this run.
 
 ## Presenting
 
@@ -69,7 +68,6 @@ lesson_must_be_at_least = must be at least { $value }
 lesson_must_be_at_most = must be at most { $value }
 lesson_must_contain = must contain { $value }
 lesson_must_be_empty = must be none
-lesson_no_value = none
 lesson_field_availability = availability
 lesson_field_commit = commit index
 lesson_field_constraints = constraints

@@ -39,7 +39,6 @@ lesson_prediction = Ваш прогноз
 lesson_prediction_correct = Ваш прогноз (верный)
 lesson_prediction_incorrect = Ваш прогноз (неверный)
 lesson_result = Результат
-lesson_inconclusive = На этот раз однозначного ответа нет.
 
 ## Presenting
 
@@ -69,7 +68,6 @@ lesson_must_be_at_least = нужно не меньше { $value }
 lesson_must_be_at_most = нужно не больше { $value }
 lesson_must_contain = значение должно содержать { $value }
 lesson_must_be_empty = должно быть пусто
-lesson_no_value = пусто
 lesson_field_availability = доступность
 lesson_field_commit = индекс фиксации
 lesson_field_constraints = ограничения

@@ -6,8 +6,8 @@ use super::replies::ListedLesson;
 use crate::i18n::Locale;
 use crate::lesson::grade::Score;
 use crate::lesson::incident::{self, Catalogue};
-use crate::lesson::{Claim, Entry, FileErrors, Lesson, Points, Sources, TranslatedCourse, Words};
-use crate::session::LabRecording;
+use crate::lesson::{Claim, Entry, FileErrors, Lesson, LessonText, Points, Sources, TranslatedCourse};
+use crate::session::Recording;
 use std::cell::OnceCell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -43,7 +43,7 @@ pub struct Found<'a> {
     pub sources: &'a Sources,
     pub entry: &'a Entry,
     pub lesson: &'a Arc<Lesson>,
-    pub words: &'a Arc<Words>,
+    pub words: &'a Arc<LessonText>,
     pub number: usize,
     pub points: Points,
     pub next: Option<&'a str>,
@@ -109,7 +109,7 @@ impl Courses {
 
     /// What `swarmlab grade` gives a recording with these courses. `None` if it cannot be graded.
     pub fn grade(&self, text: &str) -> Option<Score> {
-        let recording = LabRecording::parse(text).ok()?;
+        let recording = Recording::parse(text).ok()?;
         if incident::Request::of(&recording).is_some() {
             let course = self.custom.as_ref().unwrap_or(&self.built_in);
             return Score::of_recording(&course.outline, &course.sources, text);

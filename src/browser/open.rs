@@ -12,7 +12,7 @@ use crate::lesson::{Attempt, Claim, LessonPresenter};
 use crate::scenario::Plan;
 use crate::scenario::run::{Options, built_in_images};
 use crate::scenario::standalone::Hosts;
-use crate::session::{LabRecording, Session, Timeline};
+use crate::session::{Recording, Session, Timeline};
 use crate::store::{Autosave, Entry, Opened, Store, Wanted};
 use crate::swarm::world::WorldConfig;
 use crate::tui::config::Config;
@@ -108,7 +108,7 @@ impl Opener<'_> {
     }
 
     fn recording(&self, text: &str, origin: Option<&Entry>) -> Result<(Loaded, Autosave), Problem> {
-        let recording = LabRecording::parse(text).map_err(|error| Problem::new("bad_recording", error))?;
+        let recording = Recording::parse(text).map_err(|error| Problem::new("bad_recording", error))?;
         let loaded = replay(&recording, self.courses, self.locale)?;
         if let (_, Some(presenter), warnings) = &loaded
             && origin.is_none()
@@ -171,16 +171,16 @@ fn policy_cluster() -> Timeline {
     Timeline::new(Session::new(&config))
 }
 
-pub fn run(plan: &Plan, seed: Option<String>) -> Result<LabRecording, Problem> {
+pub fn run(plan: &Plan, seed: Option<String>) -> Result<Recording, Problem> {
     let options = Options { seed: parse_seed(seed)?, ..Options::default() };
-    Ok(plan.run(&options).session.lab_recording())
+    Ok(plan.run(&options).session.recording())
 }
 
 fn parse_seed(seed: Option<String>) -> Result<Option<u64>, Problem> {
     seed.map(|seed| seed.parse().map_err(|_| Problem::new("bad_seed", seed))).transpose()
 }
 
-fn replay(recording: &LabRecording, courses: &Courses, locale: Locale) -> Result<Loaded, Problem> {
+fn replay(recording: &Recording, courses: &Courses, locale: Locale) -> Result<Loaded, Problem> {
     if incident::Request::of(recording).is_some() {
         let exercise = Exercise::reopen(&courses.incidents()?, recording, locale);
         return exercise.map(with_incident).map_err(|error| Problem::new("bad_recording", error));
@@ -194,7 +194,7 @@ fn replay(recording: &LabRecording, courses: &Courses, locale: Locale) -> Result
         }
         warnings.push(Problem::new("lesson_missing", claim.id));
     }
-    let (timeline, warning) = recording.timeline().map_err(|error| Problem::new("bad_recording", error))?;
+    let (timeline, warning) = Timeline::replay(&recording).map_err(|error| Problem::new("bad_recording", error))?;
     warnings.extend(warning.map(|warning| Problem::new("replay_differs", warning)));
     Ok((timeline, None, warnings))
 }

@@ -242,7 +242,7 @@ impl Running {
             self.lab.report_save(name, text.map(|text| files.push((name.to_owned(), text.to_owned()))));
         }
         for name in saves {
-            let recording = self.lab.timeline().lab_recording();
+            let recording = self.lab.timeline().recording();
             let text = match name.strip_suffix(".toml") {
                 Some(stem) => scenario::write::scenario(&recording, stem),
                 None => Ok(recording.to_text()),
@@ -269,7 +269,7 @@ impl Running {
 
     pub fn snapshot(&self) -> Snapshot {
         let timeline = self.lab.timeline();
-        let recording = timeline.lab_recording();
+        let recording = timeline.recording();
         let files = name_list(&recording.imported_files(), NAMED_FILES);
         let handed_in = |entry: &session::Entry| matches!(entry.input, session::Input::HandIn { content: Ok(_), .. });
         Snapshot {

@@ -4,7 +4,7 @@ use super::protocol::Problem;
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::Claim;
 use crate::lesson::progress::State;
-use crate::session::LabRecording;
+use crate::session::Recording;
 use crate::store::{Entry, Group, HandIn, Listing, Row, Store, file_name, with_id_warning};
 use serde::Serialize;
 
@@ -46,7 +46,7 @@ impl Submission {
         let challenges = file.score.and_then(|score| score.challenges).filter(|challenges| challenges.total > 0);
         let unaided = challenges.map(|it| t!(lesson_unaided, unaided = it.unaided, total = it.total));
         let result = Text::join([file.saved_as(&file.name)].into_iter().chain(unaided), " ");
-        let student = LabRecording::parse(&file.text).ok().and_then(|it| Claim::of(&it)?.1.student(&it));
+        let student = Recording::parse(&file.text).ok().and_then(|it| Claim::of(&it)?.1.student(&it));
         Self {
             result: with_id_warning(student.as_deref(), result).render(locale),
             name: file.name,

@@ -7,7 +7,7 @@ use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::i18n::Locale;
 use crate::lesson::{Course, FORMAT, Sources, draft, parse_lesson};
 use crate::session::path::{Access, write_atomically};
-use crate::session::{LabRecording, MAX_RECORDING_BYTES};
+use crate::session::{MAX_RECORDING_BYTES, Recording};
 use std::path::{Path, PathBuf};
 
 /// The folder in which new lessons are created.
@@ -19,7 +19,7 @@ pub fn author(command: &LessonCommand) -> u8 {
         LessonCommand::New { id, lang } => create_and_report(id, &draft::skeleton(id), *lang, false),
         LessonCommand::Record { recording, id, lang } => {
             let read = read_text(recording, MAX_RECORDING_BYTES as u64)
-                .and_then(|text| LabRecording::parse(&text).map_err(|error| error.to_string()))
+                .and_then(|text| Recording::parse(&text).map_err(|error| error.to_string()))
                 .and_then(|recording| {
                     Ok((draft::Draft::of_recording(&recording, id)?, recording.confidential_files()))
                 });

@@ -3,7 +3,7 @@
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::i18n::{Text, t};
 use crate::session::folder::Budget;
-use crate::session::{FileRequest, LabRecording, MAX_RECORDING_BYTES, Session};
+use crate::session::{FileRequest, MAX_RECORDING_BYTES, Recording, Session};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
@@ -37,8 +37,8 @@ pub fn read_text(path: &Path, limit: u64) -> Result<String, String> {
     })
 }
 
-pub fn read_recording(path: &Path) -> Result<LabRecording, String> {
-    LabRecording::parse(&read_text(path, MAX_RECORDING_BYTES as u64)?).map_err(|error| error.to_string())
+pub fn read_recording(path: &Path) -> Result<Recording, String> {
+    Recording::parse(&read_text(path, MAX_RECORDING_BYTES as u64)?).map_err(|error| error.to_string())
 }
 
 /// Reads the file with a score that the user has named in the policy dialog. `None` if it does not exist.

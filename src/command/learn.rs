@@ -17,7 +17,7 @@ use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::Request;
 use crate::lesson::{Attempt, Claim, Guide, LessonPresenter, Notice};
 use crate::session::path::lessons_folder;
-use crate::session::{LabRecording, Recording, Timeline};
+use crate::session::{Recording, Timeline};
 use crate::store::{Autosave, Entry, Wanted, file_beside};
 use attempts::{Selection, options};
 use select::Selected;
@@ -40,7 +40,7 @@ pub fn recorded(recording: &Recording, locale: impl Into<Locale>) -> Option<(Tim
 }
 
 /// The autosave for a recording of a lesson or an incident that was opened from a file.
-pub fn autosave_of(recording: &LabRecording, path: &Path) -> Autosave {
+pub fn autosave_of(recording: &Recording, path: &Path) -> Autosave {
     let mut autosave = saving::store(None).open_recording(recording, path);
     let (course, _) = lesson::for_grading(&recording.to_text(), lesson::containing, None);
     autosave.points = course.points;
@@ -62,7 +62,7 @@ pub fn learn(args: &LearnArgs) -> u8 {
 
 /// Opens a saved attempt at a lesson or an incident.
 pub fn reopen(entry: &Entry) -> u8 {
-    report(match entry.recording().as_deref().and_then(Request::of) {
+    report(match entry.recording().as_ref().and_then(Request::of) {
         Some(_) => incident::reopen(entry),
         None => run_course(LearnArgs { lesson: entry.summary.lesson.clone(), ..LearnArgs::default() }, Some(entry)),
     })

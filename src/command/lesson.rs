@@ -4,7 +4,7 @@ use super::check::lessons::Loaded;
 use super::read_text;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::lesson::{Claim, Course, FileErrors, Sources, TranslatedCourse};
-use crate::session::LabRecording;
+use crate::session::Recording;
 use std::path::{Path, PathBuf};
 
 /// The file that makes a folder a course.
@@ -71,7 +71,7 @@ pub fn for_grading(
     find: impl Fn(&str) -> (String, Sources),
     incidents: Option<&Path>,
 ) -> (Course, Sources) {
-    let claim = LabRecording::parse(text).ok().and_then(|recording| Claim::of(&recording));
+    let claim = Recording::parse(text).ok().and_then(|recording| Claim::of(&recording));
     let lesson = claim.map(|(_, claim)| claim.id).unwrap_or_default();
     let (course_name, mut sources) = find(&lesson);
     // Parsing every lesson would take longer than the replay.

@@ -5,6 +5,7 @@ use super::output;
 use super::scenarios::{Source, is_recording_file, names};
 use crate::args::NewArgs;
 use crate::scenario::{Plan, write};
+use crate::session::Session;
 use crate::session::folder::confidential::confidential_texts;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -67,11 +68,11 @@ fn create(path: &Path, from: Option<&Path>) -> Result<(), String> {
 
 /// The scenario that `save NAME.toml` writes in the recorded lab.
 fn from_recording(path: &Path, name: &str) -> Result<String, String> {
-    let replayed = read_recording(path)?.replay().map_err(|error| error.to_string())?;
+    let replayed = Session::replay(&read_recording(path)?).map_err(|error| error.to_string())?;
     if let Some(warning) = replayed.warning {
         errln!("swarmlab: {warning}");
     }
-    let recording = replayed.session.lab_recording();
+    let recording = replayed.session.recording();
     let text = write::convert(&recording, name)?;
     super::project::print_notes(&write::seed_notices(&recording));
     Ok(text)

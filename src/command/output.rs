@@ -9,7 +9,7 @@ use crate::i18n::{Text, t};
 use crate::scenario;
 use crate::session::folder::{confidential, name_list};
 use crate::session::path::{Access, is_stream, write_atomically};
-use crate::session::{Export, LabRecording, RECORDING_HEAD};
+use crate::session::{Export, RECORDING_HEAD, Recording};
 use crate::store::{self, RealDisk};
 use std::io::Read as _;
 use std::path::{Component, Path, PathBuf};
@@ -172,7 +172,7 @@ pub fn check_lab_file(path: &Path) -> Result<(), String> {
 }
 
 /// Saves a lab: as a scenario if the name ends in `.toml`, otherwise as a recording. Returns the backup, if one was made.
-pub fn save(path: &Path, recording: &LabRecording) -> Result<Option<PathBuf>, String> {
+pub fn save(path: &Path, recording: &Recording) -> Result<Option<PathBuf>, String> {
     check_lab_file(path)?;
     let text = match is_toml(path) {
         true => scenario::write::scenario(recording, &path.file_stem().unwrap_or_default().to_string_lossy())?,

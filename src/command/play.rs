@@ -9,7 +9,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{Claim, LessonPresenter};
 use crate::scenario::{Override, Plan};
-use crate::session::{LabRecording, Timeline};
+use crate::session::{Recording, Timeline};
 use crate::store::{Entry, Group};
 use crate::tui::{Lab, questions};
 use std::ops::ControlFlow;
@@ -90,7 +90,7 @@ fn run(args: &PlayArgs, path: &Path, locale: Locale) -> Option<Ending> {
         errln!("swarmlab: {}", t!(play_is_attempt, file = shell_word(&path.to_string_lossy()), command).render(locale));
         return None;
     }
-    let opened = timeline.lab_recording();
+    let opened = timeline.recording();
     let notes = project::resume(&mut timeline, path, &args.share, args.replace_share);
     let notes = notes.map_err(|problem| errln!("{problem}")).ok()?;
     // Line mode leaves a lesson out, so what is typed there does not continue the attempt.
@@ -178,7 +178,7 @@ pub struct Loaded {
     pub timeline: Timeline,
     pub commentary: Commentary,
     /// As it was read. That of the timeline differs if another model has made it.
-    recording: LabRecording,
+    recording: Recording,
 }
 
 /// Loads a scenario or recording, with its lesson if it has one. On failure, prints an error and returns `None`.
@@ -205,7 +205,7 @@ pub fn open(path: &Path, seed: Option<u64>, overrides: &[Override], locale: Loca
     if let Some((timeline, presenter)) = learn::recorded(&recording, locale) {
         return Some(Loaded { timeline, commentary: Commentary::Lesson(presenter.into()), recording });
     }
-    match recording.timeline() {
+    match Timeline::replay(&recording) {
         Ok((mut timeline, warning)) => {
             if let Some(warning) = warning {
                 errln!("swarmlab: {warning}");

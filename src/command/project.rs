@@ -61,20 +61,20 @@ pub fn start(config: &WorldConfig, shares: &[Share]) -> Result<(Session, Vec<Tex
 /// A folder that looks like another project is refused, unless `may_replace` is set.
 pub fn resume(timeline: &mut Timeline, file: &Path, shares: &[Share], may_replace: bool) -> Result<Vec<Text>, String> {
     let (imports, mut notes) = read(shares)?;
-    let mut recording = timeline.lab_recording();
+    let mut recording = timeline.recording();
     let mut has_new_content = false;
     for Import { share, packed } in &imports {
         if !may_replace && let Some(refusal) = timeline.present().other_project(&share.path, packed) {
             return Err(failure(share, refusal.render(super::locale(None))));
         }
-        let mut names = timeline.present().supply_unread(&mut recording.run, &share.path, packed);
+        let mut names = timeline.present().supply_unread(&mut recording, &share.path, packed);
         has_new_content |= !names.is_empty();
         // A digest would let others guess an unread password, so only its date can tell that such a file has changed.
         names.retain(|name| is_newer(&real_path(&share.local).join(name), file));
         notes.extend(name_list(&names, NAMED_FILES).map(|files| t!(refresh_unverified, folder = share.path, files)));
     }
     if has_new_content {
-        *timeline = recording.timeline().map_err(|error| format!("{}: {error}", file.display()))?.0;
+        *timeline = Timeline::replay(&recording).map_err(|error| format!("{}: {error}", file.display()))?.0;
     }
     for Import { share, packed } in imports {
         let shared = timeline.share_folder(&share.local.to_string_lossy(), &share.path, &packed);

@@ -11,7 +11,7 @@ use crate::scenario::sweep::digest;
 use crate::scenario::write;
 use crate::session::file_error::file_error;
 use crate::session::path::{create_lessons_folder, is_stream};
-use crate::session::{LabRecording, Session, VAGRANT_FOLDER};
+use crate::session::{Recording, Session, VAGRANT_FOLDER};
 use crate::store::{Autosave, Backend, DataFolder, Files, Listing, RealDisk, Store};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -101,7 +101,7 @@ pub struct Saver {
     /// The failure of the last update.
     failure: Option<Text>,
     /// The file that `play` has opened, and its state then.
-    origin: Option<(PathBuf, LabRecording)>,
+    origin: Option<(PathBuf, Recording)>,
     /// The `--share` options that a command needs to continue the lab, each after a space.
     shares: String,
 }
@@ -143,7 +143,7 @@ impl Saver {
     }
 
     /// Notes the file that the lab was opened from, so that the user learns of changes that do not reach it.
-    pub fn set_origin(&mut self, path: &Path, opened: LabRecording) {
+    pub fn set_origin(&mut self, path: &Path, opened: Recording) {
         self.origin = Some((path.to_owned(), opened));
     }
 
@@ -174,13 +174,13 @@ impl Saver {
             && let Some(best) = self.autosave.hand_in(session, presenter)
         {
             output::check_lab_file(path)?;
-            let recording = LabRecording::parse(&best.text).unwrap_or_else(|_| session.lab_recording());
+            let recording = Recording::parse(&best.text).unwrap_or_else(|_| session.recording());
             let saved = files(self.autosave.details.course.as_deref()).save(path, &recording, &best.text);
             let backup = saved.map_err(|problem| problem.render(presenter.locale()))?;
             let warning = recording.warning(&name);
             return Ok(Written { backup, result: Some(best.saved_as(&name)), warning, notices: Vec::new() });
         }
-        let recording = session.lab_recording();
+        let recording = session.recording();
         let backup = output::save(path, &recording)?;
         let notices = if output::is_toml(path) { write::seed_notices(&recording) } else { Vec::new() };
         Ok(Written { backup, result: None, warning: recording.warning(&name), notices })

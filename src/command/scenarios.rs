@@ -7,7 +7,7 @@ use crate::args::TestArgs;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::scenario::{Override, Plan};
 use crate::session::shell::MAX_SHELL_BYTES;
-use crate::session::{LabRecording, MAX_RECORDING_BYTES, RECORDING_HEAD};
+use crate::session::{MAX_RECORDING_BYTES, RECORDING_HEAD, Recording};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -33,7 +33,7 @@ pub fn is_scenario(path: &Path) -> bool {
 
 /// Whether a text is a recording, even a damaged one.
 fn is_recording(text: &str) -> bool {
-    text.trim_start_matches('\u{feff}').trim_start().starts_with(RECORDING_HEAD) || LabRecording::parse(text).is_ok()
+    text.trim_start_matches('\u{feff}').trim_start().starts_with(RECORDING_HEAD) || Recording::parse(text).is_ok()
 }
 
 /// Whether a regular file is a recording. A pipe could be read only once.

@@ -8,7 +8,7 @@ use crate::i18n::Locale;
 use crate::lesson::LessonPresenter;
 use crate::session::mistakes::not_run;
 use crate::session::path::{HistoryFile, config_file, last_copy, replace};
-use crate::session::{LabRecording, Timeline};
+use crate::session::{Recording, Timeline};
 use crate::tui::Lab;
 use crate::tui::config::Config;
 use crate::tui::messages::Messages;
@@ -121,11 +121,11 @@ fn perform_file_io(lab: &mut Lab, saver: &Saver) {
         let _ = replace(&path, &text);
     }
     for (file, text) in lab.take_files() {
-        if let Ok(recording) = LabRecording::parse(&text) {
+        if let Ok(recording) = Recording::parse(&text) {
             report_save(lab, &file, output::save(Path::new(&file), &recording));
             continue;
         }
-        match output::write_picture(Path::new(&file), &text, &lab.timeline().lab_recording().confidential_files()) {
+        match output::write_picture(Path::new(&file), &text, &lab.timeline().recording().confidential_files()) {
             Ok((_, warning)) => warning.iter().for_each(|text| lab.print_notice(text)),
             Err(problem) => lab.report_save(&file, Err(problem)),
         }

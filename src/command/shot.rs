@@ -62,7 +62,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
         let _ = lab.type_key(key);
     }
     lab.release_keys();
-    let confidential = lab.timeline().lab_recording().confidential_files();
+    let confidential = lab.timeline().recording().confidential_files();
     if let Some(path) = args.out.as_ref().filter(|path| path.extension().is_some_and(|actual| actual == "cast")) {
         let until = args.until.map(|until| Time::ZERO + until);
         let span = until.unwrap_or(lab.timeline().present().world().now()) - lab.timeline().now();

@@ -7,7 +7,7 @@ use crate::engine::Time;
 use crate::i18n::t;
 use crate::report::{escaped, shell_word};
 use crate::scenario::run::Options;
-use crate::session::{LabRecording, MAX_RECORDING_BYTES, Session};
+use crate::session::{MAX_RECORDING_BYTES, Recording, Session, Timeline};
 use std::io::IsTerminal;
 use std::path::Path;
 
@@ -19,7 +19,7 @@ pub fn why(args: &WhyArgs) -> u8 {
         if args.at.is_none() {
             return print_explanation(args, &session);
         }
-        session.lab_recording()
+        session.recording()
     } else {
         match read_recording(&args.file) {
             Ok(_) if !args.overrides.set.is_empty() => {
@@ -41,7 +41,7 @@ pub fn why(args: &WhyArgs) -> u8 {
         errln!("{}: the incident has not been submitted, so its cause is hidden", args.file.display());
         return 2;
     }
-    let mut timeline = match recording.timeline() {
+    let mut timeline = match Timeline::replay(&recording) {
         Ok((timeline, warning)) => {
             if let Some(warning) = warning {
                 errln!("swarmlab: {warning}");
@@ -100,8 +100,8 @@ fn play_command(args: &WhyArgs, at: Time) -> String {
     format!("{command} --at {}", at - Time::ZERO)
 }
 
-fn read_recording(path: &Path) -> Result<LabRecording, String> {
+fn read_recording(path: &Path) -> Result<Recording, String> {
     let text = super::read_text(path, MAX_RECORDING_BYTES as u64)?;
     let help = "help: specify a scenario (a .toml file) or a recording (from `swarmlab shell --record FILE`)";
-    LabRecording::parse(&text).map_err(|error| format!("{}\n{help}", error.to_string().trim_end()))
+    Recording::parse(&text).map_err(|error| format!("{}\n{help}", error.to_string().trim_end()))
 }

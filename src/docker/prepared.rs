@@ -29,7 +29,7 @@ pub(crate) struct ServiceTemplate {
 
 /// A command that a client can run without parsing its arguments.
 #[derive(Clone, Debug)]
-pub(crate) struct PreparedCommand(pub(super) Arc<Invocation>);
+pub struct PreparedCommand(pub(super) Arc<Invocation>);
 
 impl ServiceTemplate {
     /// Returns `None` if the flags must be parsed with each command.

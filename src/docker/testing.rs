@@ -3,7 +3,7 @@
 //!
 //! It returns constant responses and keeps no state.
 
-use super::{Client, Effect, Environment, Input, value};
+use super::{Action, Client, Environment, Input, value};
 use crate::swarm::api::*;
 use std::sync::Arc;
 
@@ -50,47 +50,75 @@ pub fn run_with(line: &str, daemon: impl FnMut(&Request, i64) -> Answer) -> RunR
 }
 
 /// Like [`run_with`], with a custom environment. Stops after 100,000 steps.
-pub fn run_in(
+pub fn run_in(words: &[String], environment: Environment, daemon: impl FnMut(&Request, i64) -> Answer) -> RunResult {
+    let unlock_key = format!("{UNLOCK_KEY}\n");
+    let files = [("-", &*unlock_key), ("ca.pem", &tls_info().trust_root), ("env", "# a comment\nA=1\nB=2\n")];
+    run_with_files(words, environment, &files, daemon)
+}
+
+/// Like [`run_in`], on a host with these files.
+pub fn run_with_files(
     words: &[String],
     environment: Environment,
+    files: &[(&str, &str)],
     mut daemon: impl FnMut(&Request, i64) -> Answer,
 ) -> RunResult {
     let mut result = RunResult::default();
     let mut now = NOW;
-    let (mut client, mut effects) = Client::start(words, environment, now);
+    let (mut client, mut actions) = Client::spawn(words, None, environment, now);
     for _ in 0..100_000 {
-        let mut input = None;
-        for effect in effects {
-            match effect {
-                Effect::Stdout(text) => result.stdout.push_str(&text),
-                Effect::Stderr(text) => result.stderr.push_str(&text),
-                Effect::Exit(status) => result.status = Some(status),
-                Effect::Timer { after } => {
-                    now += after;
-                    input = Some(Input::Timer);
-                }
-                Effect::ReadFile { path } => {
-                    let content = match path.as_str() {
-                        "-" => Ok(Arc::from(format!("{UNLOCK_KEY}\n").as_bytes())),
-                        "ca.pem" => Ok(Arc::from(tls_info().trust_root.as_bytes())),
-                        "env" => Ok(Arc::from(&b"# a comment\nA=1\nB=2\n"[..])),
-                        _ => Err("no such file or directory".to_owned()),
-                    };
-                    input = Some(Input::File { path, content });
-                }
-                Effect::Request { request, body } => {
-                    input = Some(Input::Answer { request, answer: daemon(&body, now) });
-                    result.requests.push(body);
-                }
+        let mut awaited = None;
+        for action in actions {
+            match action {
+                Action::Stdout(text) => result.stdout.push_str(&text),
+                Action::Stderr(text) => result.stderr.push_str(&text),
+                Action::Exit(status) => result.status = Some(status),
+                action => awaited = Some(action),
             }
         }
-        match input {
-            Some(input) if result.status.is_none() => effects = client.step(input, now),
+        actions = match awaited.filter(|_| result.status.is_none()) {
+            Some(Action::Timer { after }) => {
+                now += after;
+                client.handle(Input::Timer, now)
+            }
+            Some(Action::ReadFile { path }) => {
+                let content = files.iter().find(|(name, _)| *name == path).map(|(_, text)| Arc::from(text.as_bytes()));
+                client.handle(Input::File { path, content: content.ok_or("no such file or directory".into()) }, now)
+            }
+            Some(Action::Call { request, call }) => serve(&mut client, request, &call, now, |body| {
+                result.requests.push(body.clone());
+                daemon(body, now)
+            }),
             _ => break,
-        }
+        };
     }
     result.elapsed = now - NOW;
     result
+}
+
+/// Responds to a client's call. `daemon` gets those that are a [`Request`], and the fixed cluster all others.
+pub fn serve(
+    client: &mut Client,
+    request: u64,
+    call: &call::ApiCall,
+    now: i64,
+    daemon: impl FnOnce(&Request) -> Answer,
+) -> Vec<Action> {
+    let answer = match call {
+        call::ApiCall::Engine(body) => daemon(body),
+        call::ApiCall::Create(call) => daemon(&Request::ContainerCreate(Box::new(call.config.clone()))),
+        call::ApiCall::Query(query::Query::Container { id, .. }) => {
+            let answer = cluster(&Request::ContainerInspect(id.clone()));
+            if let Ok(Response::Container(container)) = &answer {
+                let document = call::Reply::Document(serde_json::json!(**container));
+                return client.handle_reply(request, Arc::new(document), now);
+            }
+            answer
+        }
+        call::ApiCall::Query(_) => api_error(404, "No such image"),
+        call::ApiCall::Distribution(_) | call::ApiCall::CancelInfo => Ok(Response::Done),
+    };
+    client.handle(Input::Answer { request, answer }, now)
 }
 
 /// Builds an API error response.
@@ -178,14 +206,7 @@ pub fn cluster(request: &Request) -> Answer {
             let text = format!("{} '{id}' is in use by the following service: web", kind.noun());
             return Err(ApiError::grpc(Code::InvalidArgument, text).into());
         }
-        _ => match call::ApiCall::from_released(request.clone()) {
-            call::ApiCall::Query(query::Query::Container { id, .. }) => {
-                let Response::Container(container) = cluster(&Request::ContainerInspect(id))? else { unreachable!() };
-                call::Reply::Document(serde_json::json!(*container)).to_released()
-            }
-            call::ApiCall::Query(_) => return api_error(404, "No such image"),
-            _ => Response::Done,
-        },
+        _ => Response::Done,
     })
 }
 

@@ -6,8 +6,6 @@ mod rehearsal;
 mod script;
 
 use super::{Language, Lesson};
-#[doc(hidden)]
-pub use crate::compat::aliases::lesson_draft::*;
 use crate::i18n::{Locale, Text, t};
 use crate::session::Recording;
 pub use recorded::Draft;

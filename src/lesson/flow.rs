@@ -237,7 +237,7 @@ impl Flow {
     }
 
     /// The current step's index, or `None` when all are done.
-    pub(crate) fn step_index(&self) -> Option<usize> {
+    pub fn step_index(&self) -> Option<usize> {
         (self.step_index < self.lesson.steps.len()).then_some(self.step_index)
     }
 

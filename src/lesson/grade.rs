@@ -27,8 +27,6 @@ use super::{Answer, Course, Flow, Lesson, Phase, Points, Sources};
 use crate::engine::{Fingerprint, Time};
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::compat::aliases::lesson_grade::*;
 pub use attempt::{Attempt, Grader};
 pub(crate) use challenges::Challenges;
 pub(crate) use length::Length;

@@ -35,7 +35,6 @@ mod trials;
 mod waiting;
 mod wrapping;
 
-pub(crate) use goals::field_labels;
 pub(super) use incident::Dialogue;
 pub(crate) use panel::{PANEL_WIDTH, Panel};
 pub(crate) use trials::{OpenTrial, TrialInput};
@@ -291,7 +290,7 @@ impl LessonPresenter {
     }
 
     /// Renders the current step and phase in full.
-    pub(crate) fn render_step(&mut self, timeline: &Timeline) -> String {
+    pub fn render_step(&mut self, timeline: &Timeline) -> String {
         self.mark_presented(timeline);
         self.state_text(timeline, true)
     }
@@ -336,7 +335,7 @@ impl LessonPresenter {
     }
 
     /// Handles a line typed by the student.
-    pub(crate) fn handle_line(&mut self, timeline: &mut Timeline, line: &str) -> InputResult {
+    pub fn handle_line(&mut self, timeline: &mut Timeline, line: &str) -> InputResult {
         self.set_detail(Detail::Task);
         if self.is_incident() {
             return self.hear_incident(timeline, line);

@@ -11,8 +11,6 @@ mod stray;
 pub(crate) mod variants;
 
 use super::{Guide, Lesson, Line, Phase, Problem, Step};
-#[doc(hidden)]
-pub use crate::compat::aliases::lesson_trial::*;
 use crate::engine::{Duration, Time};
 use crate::session::{EnterOutcome, Stop, Timeline};
 #[cfg(feature = "native")]

@@ -10,9 +10,6 @@ mod spread;
 
 pub(crate) use scores::NodeScores;
 
-#[allow(deprecated)]
-pub use crate::compat::english::{Told, everywhere, explain};
-
 use super::WorldView;
 use crate::i18n::{Text, ToText, t};
 use crate::observe::why::explanation::{Explanation, Line};
@@ -20,8 +17,6 @@ use std::collections::BTreeMap;
 
 use super::why::{RejectedNode, TaskSelector};
 use super::words::{docker_name, docker_name_of};
-#[doc(hidden)]
-pub use crate::compat::aliases::observe_decision::*;
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::swarm::object::{Availability, NodeKey, NodeState, Service, Task, TaskKey, TaskState, TaskStatus};

@@ -2,8 +2,6 @@
 //!
 //! The log of a stopped manager is read from its disk.
 
-#[doc(hidden)]
-pub use crate::compat::aliases::observe_entries::*;
 use crate::i18n::{Text, t};
 use crate::raft::{ConfChangeKind, Entry, EntryKind, Index, Log, Message, MessageKind, Term};
 use crate::swarm::object::{Mode, Service};

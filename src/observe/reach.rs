@@ -18,8 +18,6 @@ use crate::swarm::world::dataplane::dns;
 use crate::swarm::world::load::Load;
 use crate::swarm::world::{DaemonState, Host, World};
 
-#[doc(hidden)]
-pub use crate::compat::aliases::observe_reach::*;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 

@@ -27,8 +27,6 @@ pub(crate) use chain::path::explain_request;
 pub(crate) use chain::verify;
 pub use chain::{event, request, service_named, task_named};
 
-#[doc(hidden)]
-pub use crate::compat::aliases::observe_why::*;
 use crate::i18n::Locale;
 use crate::swarm::world::World;
 

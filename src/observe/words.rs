@@ -1,8 +1,5 @@
 //! Display names of tasks.
 
-#[allow(deprecated)]
-pub use crate::compat::wording::{task_words, wanted, words};
-
 use crate::swarm::object::Task;
 use crate::swarm::world::World;
 

@@ -5,8 +5,6 @@ pub(super) mod json;
 use super::columns;
 use super::summary::{CheckResult, Summary, command};
 use super::text::{assumptions, escaped, hanging_indent, rounded};
-#[doc(hidden)]
-pub use crate::compat::aliases::report_sweep::*;
 use crate::markup::junit::Status;
 use crate::scenario::Scenario;
 use crate::scenario::sweep::{Ending, Seeds, Shard, Sweep, Trial, percentile};

@@ -18,8 +18,6 @@ use crate::observe::nearest;
 use kinds::KILL_LABEL;
 use std::collections::BTreeMap;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::scenario_chaos::*;
 pub(super) use aim::{Planner, Survey};
 #[doc(hidden)]
 pub use kinds::{KINDS, Kind};

@@ -18,7 +18,6 @@ use super::{Cluster, FORMAT, HostSpec, MAX_FILES, MAX_REPEATS, Repeat, Scenario,
 use super::{
     Override, Plan, SourceLines, chaos, cluster, expect, image, measure, policy, threshold, vars, warning, workload,
 };
-use crate::compat::shell::released_list;
 use crate::docker;
 use crate::engine::Duration;
 use crate::engine::limits::{MAX_DURATION, MAX_REPLICAS, SCENARIO_FILE_BYTES, STEPS};
@@ -311,7 +310,9 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
             table.missing("run", "run = \"docker node ls\"");
         }
         let first = || cluster.and_then(|cluster| cluster.hosts.first()).map(|host| host.name.clone());
-        let list = run.as_ref().and_then(|run| Some(released_list(&run.text, &*checker.lines(run)?)));
+        if let Some(run) = &run {
+            checker.lines(run);
+        }
         let jitter = jitter(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
         let repeat = repeat(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
         options.push(StepOptions::read(file, &table, may_follow && !table.has("at")));
@@ -323,7 +324,6 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
             jitter,
             on: on.map(|on| on.text).or_else(first).unwrap_or_default(),
             run: run.map_or_else(|| "".into(), |run| run.text.into()),
-            list: list.unwrap_or_default(),
             repeat,
         });
     }
@@ -395,7 +395,7 @@ impl CommandChecker<'_, '_> {
     }
 
     /// Parses and checks the commands of a step.
-    fn lines(&self, run: &SpannedText) -> Option<Arc<List>> {
+    fn lines(&self, run: &SpannedText) {
         match shell::parse_script(&run.text).map_err(shell::ShellError::from) {
             Ok(list) => {
                 self.check_list(run, &list);
@@ -403,7 +403,6 @@ impl CommandChecker<'_, '_> {
                     let problem = Problem::new(run.span, "this step does nothing").label("no command");
                     self.file.problem(problem.help("add at least one command"));
                 }
-                Some(list)
             }
             Err(error) => {
                 let problem = Problem::new(run.range(error.span.start, error.span.end), error.message);
@@ -411,7 +410,6 @@ impl CommandChecker<'_, '_> {
                     Some(help) => problem.label("in this line").help(help),
                     None => problem.label("in this line"),
                 });
-                None
             }
         }
     }

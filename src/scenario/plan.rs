@@ -33,7 +33,7 @@ pub struct Plan {
     /// One for each `[[cluster.host]]` with a `file`.
     pub(super) host_files: Vec<HostFile>,
     pub(super) image_contents: Vec<(String, Contents)>,
-    /// Lab commands that run at time 0, before any step. Running the plan panics if one has a syntax error.
+    /// Lab commands that run at time 0, before any step.
     pub setup: Vec<String>,
     /// Numeric measures.
     pub values: Vec<ValueMeasure>,
@@ -172,8 +172,8 @@ impl Plan {
         self.steps_with(&config, &self.faults_in(&config), Step::generated, |step| step)
     }
 
-    /// The time and text of each step of [`Self::schedule`]. Unlike it, this does not parse the workload's commands,
-    /// and it omits aimed and settled faults, which would take a simulation.
+    /// The time and text of each step of [`Self::schedule`]. It omits aimed and settled faults, which would take a
+    /// simulation.
     pub(super) fn schedule_text(&self, seed: u64) -> String {
         let line = |at: Duration, _: &str, text: &str| format!("{at} {text}\n");
         let config = self.world_config(seed);

@@ -5,8 +5,6 @@
 mod diagnosis;
 mod trial;
 
-#[allow(deprecated)]
-pub use crate::compat::batch::BatchRunner;
 pub(crate) use diagnosis::{Replay, diagnose};
 pub use trial::Trial;
 pub(crate) use trial::{Finding, check_names};

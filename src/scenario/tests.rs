@@ -91,7 +91,7 @@ fn a_full_scenario_is_parsed() {
     assert_eq!((scenario.seed, scenario.duration, scenario.ties), (42, Duration::from_minutes(5), Ties::Shuffled));
     assert_eq!(scenario.images["bad:1"].exit, Some(ImageExit { code: 137, after: Duration::from_secs(3) }));
     assert_eq!(scenario.images["bad:2"].exit, Some(ImageExit { code: 1, after: Duration::from_secs(1) }));
-    assert_eq!(scenario.steps[1].list.items.len(), 4);
+    assert_eq!(crate::session::shell::parse_script(&scenario.steps[1].run).unwrap().items.len(), 4);
     assert_eq!((scenario.steps[1].on.as_str(), scenario.steps[1].at), ("m1", Duration::from_minutes(1)));
     assert_eq!(scenario.expectations[0].when, When::Always(Duration::from_secs(90), Duration::from_minutes(2)));
     assert_eq!(scenario.expectations[1].when, When::Eventually(Duration::from_minutes(3), Duration::from_secs(210)));

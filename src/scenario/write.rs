@@ -10,7 +10,7 @@ use super::{Plan, built_in_images};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::session::rerun::UserInputs;
-use crate::session::{Input, LabRecording, Marker, Recording};
+use crate::session::{Input, Marker, Recording};
 use crate::swarm::daemon::image::Catalogue;
 use crate::swarm::object::{Generic, Labels, Role};
 use crate::swarm::scheduler::Policy;
@@ -90,7 +90,7 @@ pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, Strin
 }
 
 /// Says why the scenario of a session describes its own seed only, if it does.
-pub(crate) fn seed_notices(recording: &LabRecording) -> Vec<Text> {
+pub(crate) fn seed_notices(recording: &Recording) -> Vec<Text> {
     let run = recording.setup.scenario.as_ref();
     let mut notices = Vec::new();
     if let Some(plan) = run.and_then(|run| Plan::from_source(&run.source).ok())

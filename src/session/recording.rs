@@ -7,16 +7,15 @@
 pub(crate) mod directive;
 pub(crate) mod experiment;
 mod file;
-mod lab;
 
 use super::TerminalId;
 use crate::engine::{Fingerprint, Time};
 use crate::net::HostId;
 use crate::swarm::world::WorldConfig;
+use experiment::{ExperimentSetup, Sides};
 use std::sync::Arc;
 
 pub use file::{HEAD as RECORDING_HEAD, MAX_BYTES as MAX_RECORDING_BYTES, RecordingError};
-pub(crate) use lab::LabRecording;
 
 /// The version of the simulation model, independent of the crate's. Raise it whenever the same inputs produce different
 /// events: recordings of this version must replay exactly. See docs/compatibility.md.
@@ -111,20 +110,34 @@ pub struct Recording {
     pub end: Moment,
     /// The final fingerprint, which a replay checks to verify that it rebuilt the same run.
     pub fingerprint: Option<Fingerprint>,
+    /// The scenario and the sides of a comparison. Empty in the formats before 5.
+    pub(crate) setup: Arc<ExperimentSetup>,
 }
 
 impl Recording {
     /// Serialises the recording.
     pub fn to_text(&self) -> String {
-        file::write(self, &experiment::ExperimentSetup::default())
+        file::write(self)
     }
 
-    /// Parses a recording. The scenario and the sides of a comparison, which a lab may have saved with it, are dropped.
+    /// Parses a recording.
     ///
     /// # Errors
     ///
     /// The text is not a recording, or cannot be replayed. The error says what was expected.
     pub fn parse(text: &str) -> Result<Self, RecordingError> {
-        Ok(file::read(text)?.run)
+        file::read(text)
+    }
+
+    pub(crate) fn sides(&self) -> &Sides {
+        &self.setup.sides
+    }
+
+    /// The names of the CSV files that are embedded with the scenario.
+    pub(crate) fn embedded_traces(&self) -> Vec<String> {
+        match &self.setup.scenario {
+            Some(run) => run.source.traces.keys().cloned().collect(),
+            None => Vec::new(),
+        }
     }
 }

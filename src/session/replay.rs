@@ -137,7 +137,8 @@ impl Session {
         // Most model changes do not affect a given recording, so event numbers are tried before times.
         let converted = Self::replay_exactly(recording, Observed::Steps, &mut Self::discard_output)
             .or_else(|_| pacer::replay(recording))?;
-        let session = Self::replay_exactly(&converted.recording(), observed, &mut each)?;
+        let converted = Recording { setup: recording.setup.clone(), ..converted.recording() };
+        let session = Self::replay_exactly(&converted, observed, &mut each)?;
         let warning = crate::i18n::t!(replay_other_model, recorded = recording.model, current = MODEL);
         Ok(Replayed { session, warning: Some(warning.to_string()) })
     }
@@ -166,6 +167,7 @@ impl Session {
         script.advance_to_end(&mut session)?;
         session.discard_output();
         session.marks = recording.marks.clone();
+        session.experiment_setup = recording.setup.clone();
         match (recording.fingerprint, session.fingerprint()) {
             (Some(recorded), actual) if recorded != actual => {
                 Err(ReplayError::End(format!("the replay has fingerprint {actual}, but the file says {recorded}")))

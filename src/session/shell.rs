@@ -14,17 +14,11 @@ mod cursor;
 mod parser;
 pub mod verb;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::session_shell::*;
-#[allow(deprecated)]
-pub use crate::compat::shell::{Dialect, expand, filter, parse, syntax, syntax::*};
 pub(crate) use crate::shell::LocatedError;
 pub use crate::shell::{ShellError, Span, line_and_column};
 pub use cursor::{AtCursor, at_cursor};
-pub use parser::check_syntax;
-pub(crate) use parser::{
-    LAB, grammar, join_lines, lab_command, may_define, parse_earlier_script, parse_script, syntax_report,
-};
+pub(crate) use parser::{LAB, grammar, join_lines, lab_command, may_define, parse_earlier_script, syntax_report};
+pub use parser::{check_syntax, parse_script};
 pub(crate) use verb::LabCommand;
 pub use verb::Verb;
 
@@ -54,7 +48,7 @@ pub fn steps(text: &str) -> Vec<&str> {
     steps
 }
 
-/// The longest text that [`parse`] accepts, in bytes.
+/// The longest text that the parser accepts, in bytes.
 pub const MAX_SHELL_BYTES: usize = crate::shell::limits::SCRIPT_BYTES;
 
 /// The names of the text filters, in the order of the documentation.

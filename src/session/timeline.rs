@@ -20,10 +20,7 @@ pub use journal::JournalItem;
 use super::replay::{Observed, Script};
 use super::shell::{LabCommand, ShellError, Verb, lab_command, parse_script};
 use super::typing::read_only::may_run_in_past;
-use super::{
-    ExperimentSetup, Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Sides, Stop, Terminal,
-    TerminalId,
-};
+use super::{Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Sides, Stop, Terminal, TerminalId};
 use crate::engine::{Checkpoints, Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
@@ -297,10 +294,6 @@ impl Timeline {
         &self.head.experiment_setup().sides
     }
 
-    pub(super) fn set_experiment_setup(&mut self, setup: Arc<ExperimentSetup>) {
-        self.head.set_experiment_setup(setup);
-    }
-
     pub(crate) fn set_sides(&mut self, sides: Sides) {
         self.head.set_sides(sides);
     }
@@ -321,7 +314,7 @@ impl Timeline {
     }
 
     /// Supplies the real file or input line that a terminal is waiting for.
-    pub(crate) fn supply_input(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
+    pub fn supply_input(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         if let (true, Ok(line)) = (journal::echoes(&self.head, id), &content) {
             self.record_echo(id, line, self.head.position());
         }

@@ -105,7 +105,7 @@ impl std::error::Error for ShellError {}
 /// An error at a position in a command or an expression, whose language is not chosen yet. [`ShellError`] is its
 /// English form.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct LocatedError {
+pub struct LocatedError {
     pub span: Span,
     pub message: Text,
     pub help: Option<Text>,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 /// Commands separated by `;`, `&` or newlines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct List {
+pub struct List {
     pub items: Vec<Arc<Chain>>,
     pub span: Span,
 }
@@ -42,7 +42,7 @@ impl List {
 
 /// Pipelines joined by `&&` and `||`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Chain {
+pub struct Chain {
     pub pipelines: Vec<Arc<Pipeline>>,
     pub background: bool,
     /// After an expansion error, bash resumes at the next line.
@@ -51,7 +51,7 @@ pub(crate) struct Chain {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Pipeline {
+pub struct Pipeline {
     /// `Some(true)` after `&&`, `Some(false)` after `||`.
     pub needs_success: Option<bool>,
     pub commands: Vec<Arc<Command>>,
@@ -61,7 +61,7 @@ pub(crate) struct Pipeline {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Command {
+pub struct Command {
     pub kind: Kind,
     pub assignments: Vec<Assignment>,
     /// The arguments, the list of a `for`, the subject of a `case`, the operands of `((..))` and `[[..]]`, or the
@@ -80,21 +80,27 @@ pub(crate) struct Command {
 impl Command {
     fn collect<'a>(&'a self, all: &mut Vec<&'a Self>) {
         all.push(self);
-        let lists: Vec<&Arc<List>> = match &self.kind {
-            Kind::Simple | Kind::Raw | Kind::Arithmetic | Kind::Conditional(_) => return,
-            Kind::Function { body, .. } => return body.collect(all),
+        if let Kind::Function { body, .. } = &self.kind {
+            body.collect(all);
+        }
+        self.lists().into_iter().flat_map(|list| list.top_level()).for_each(|command| command.collect(all));
+    }
+
+    /// The conditions and bodies of a compound command, in source order. A function's body is a command, and no list.
+    pub(crate) fn lists(&self) -> Vec<&Arc<List>> {
+        match &self.kind {
+            Kind::Simple | Kind::Raw | Kind::Arithmetic | Kind::Conditional(_) | Kind::Function { .. } => Vec::new(),
             Kind::Group(body) | Kind::Subshell(body) | Kind::For { body, .. } => vec![body],
             Kind::If { arms, otherwise } => {
                 arms.iter().flat_map(|(test, body)| [test, body]).chain(otherwise).collect()
             }
             Kind::Loop { test, body, step, .. } => [test, body].into_iter().chain(step).collect(),
             Kind::Case(arms) => arms.iter().map(|(_, body)| body).collect(),
-        };
-        lists.into_iter().flat_map(|list| list.top_level()).for_each(|command| command.collect(all));
+        }
     }
 
     /// The words of a simple command, with `None` for each that needs expansion. Empty for other commands.
-    pub(crate) fn literal_words(&self) -> Vec<Option<&str>> {
+    pub fn literal_words(&self) -> Vec<Option<&str>> {
         self.words.iter().filter(|_| self.kind == Kind::Simple).map(Word::literal).collect()
     }
 
@@ -104,7 +110,7 @@ impl Command {
     }
 
     /// Whether it contains other commands.
-    pub(crate) fn is_compound(&self) -> bool {
+    pub fn is_compound(&self) -> bool {
         !matches!(self.kind, Kind::Simple | Kind::Raw | Kind::Arithmetic | Kind::Conditional(_))
     }
 
@@ -116,7 +122,7 @@ impl Command {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub enum Kind {
     #[default]
     Simple,
     /// A line in the owner's own syntax.
@@ -149,7 +155,7 @@ pub(crate) enum Kind {
 
 /// The expression in `[[..]]`. Operands are indexes into [`Command::words`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Condition {
+pub enum Condition {
     Any(Vec<Condition>),
     All(Vec<Condition>),
     Not(Box<Condition>),
@@ -158,7 +164,7 @@ pub(crate) enum Condition {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Assignment {
+pub struct Assignment {
     pub name: String,
     pub value: Value,
     /// `NAME+=VALUE`
@@ -178,7 +184,7 @@ impl Assignment {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Value {
+pub enum Value {
     /// `NAME=WORD` or `NAME[SUBSCRIPT]=WORD`
     Single(Element),
     /// `NAME=(WORD [SUBSCRIPT]=WORD ..)`
@@ -186,7 +192,7 @@ pub(crate) enum Value {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Element {
+pub struct Element {
     pub subscript: Option<Word>,
     pub word: Word,
 }
@@ -197,7 +203,7 @@ pub(super) fn is_declaration(words: &[Word]) -> bool {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Redirect {
+pub struct Redirect {
     pub fd: usize,
     pub mode: Mode,
     pub target: Word,
@@ -205,7 +211,7 @@ pub(crate) struct Redirect {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Mode {
+pub enum Mode {
     Read,
     /// With `both`, stderr goes to the file too.
     Write {
@@ -219,7 +225,7 @@ pub(crate) enum Mode {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Word {
+pub struct Word {
     pub pieces: Vec<Piece>,
     pub span: Span,
 }
@@ -266,14 +272,14 @@ impl Word {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Piece {
+pub struct Piece {
     pub kind: PieceKind,
     pub quoted: bool,
     pub span: Span,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum PieceKind {
+pub enum PieceKind {
     /// Text without its quotes and backslashes.
     Text(String),
     Parameter(String, Option<Arc<Modifier>>),
@@ -283,7 +289,7 @@ pub(crate) enum PieceKind {
 
 /// The subscript, the operator and the operands in `${..}`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Modifier {
+pub struct Modifier {
     /// As written, such as `:-` or `##`; [`LENGTH`] for `${#NAME}` and `!` for `${!NAME}`. Empty if there is none.
     pub operator: &'static str,
     pub operands: Vec<Word>,

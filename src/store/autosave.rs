@@ -11,7 +11,7 @@ use crate::i18n::{Text, t};
 use crate::lesson::grade::{Length, Score};
 use crate::lesson::progress::Progress;
 use crate::lesson::{LessonPresenter, Phase, Points};
-use crate::session::{Entry, Input, LabRecording, Session, Sides, TerminalId, Timeline};
+use crate::session::{Entry, Input, Recording, Session, Sides, TerminalId, Timeline};
 use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -28,7 +28,7 @@ const MAX_INTERRUPTS: usize = 20;
 /// The state of a session at one save.
 #[derive(Clone)]
 pub(super) struct Version {
-    pub recording: LabRecording,
+    pub recording: Recording,
     pub text: Rc<str>,
     /// Set for an attempt.
     pub score: Option<Score>,
@@ -41,7 +41,7 @@ impl Version {
         Some(Self::stored(entry.recording()?, &entry.text, entry.summary.score))
     }
 
-    pub fn stored(recording: LabRecording, text: &str, score: Option<Score>) -> Self {
+    pub fn stored(recording: Recording, text: &str, score: Option<Score>) -> Self {
         Self { recording, text: text.into(), score, length: Length::default() }
     }
 
@@ -292,7 +292,7 @@ impl Autosave {
         if change == Change::Nothing && !checks_file {
             return false;
         }
-        let recording = session.lab_recording();
+        let recording = session.recording();
         self.events = recording.end.event;
         let version = Version { text: recording.to_text().into(), recording, score, length: self.length };
         let _lock = self.slot.as_ref().map(|slot| slot.backend.lock());

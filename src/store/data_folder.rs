@@ -11,7 +11,7 @@ use super::{Backend, Entry, FORMAT, Group, Summary};
 use crate::i18n::{Text, t};
 use crate::lesson::Flow;
 use crate::lesson::progress::Progress;
-use crate::session::LabRecording;
+use crate::session::Recording;
 use std::any::Any;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -108,7 +108,7 @@ impl Backend for DataFolder {
         let content = self.read_text(name).map_err(Text::Verbatim)?;
         let Some(group) = group_of(name).filter(|_| !content.is_empty()) else { return Ok(None) };
         let (summary, text) = split(&content).unwrap_or_else(|| {
-            let summary = LabRecording::parse(&content).as_ref().map(Summary::of).unwrap_or_default();
+            let summary = Recording::parse(&content).as_ref().map(Summary::of).unwrap_or_default();
             (Summary { saved_at: self.disk.modified(&self.root.join(name)), ..summary }, content)
         });
         Ok(Some(Entry { name: name.to_owned(), group, summary, text }))

@@ -5,7 +5,7 @@ use super::history::{continues, is_same_exercise};
 use crate::i18n::{Text, t};
 use crate::lesson::Claim;
 use crate::lesson::grade::Score;
-use crate::session::LabRecording;
+use crate::session::Recording;
 use std::any::Any;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -61,8 +61,8 @@ pub(crate) fn back_up(disk: &dyn Disk, path: &Path) -> io::Result<PathBuf> {
     Ok(backup)
 }
 
-pub(super) fn parse(content: &[u8]) -> Option<LabRecording> {
-    LabRecording::parse(str::from_utf8(content).ok()?).ok()
+pub(super) fn parse(content: &[u8]) -> Option<Recording> {
+    Recording::parse(str::from_utf8(content).ok()?).ok()
 }
 
 /// `s1.rec`, `s1-2.rec`, `s1-3.rec` and so on, without end.
@@ -91,7 +91,7 @@ impl Files {
         self.disk.read(path).is_ok_and(|content| content.is_empty())
     }
 
-    pub(super) fn recording(&self, path: &Path) -> Option<LabRecording> {
+    pub(super) fn recording(&self, path: &Path) -> Option<Recording> {
         parse(&self.disk.read(path).ok()?)
     }
 
@@ -106,10 +106,10 @@ impl Files {
 
     /// Writes `text`, which is `recording` in some format, for `save` or `--export`. Returns the backup, if the file held
     /// other work. A better result, or an attempt with another lesson or seed, is not replaced.
-    pub(crate) fn save(&self, path: &Path, recording: &LabRecording, text: &str) -> Result<Option<PathBuf>, Text> {
+    pub(crate) fn save(&self, path: &Path, recording: &Recording, text: &str) -> Result<Option<PathBuf>, Text> {
         let bytes = self.disk.read(path).map_err(write_failed)?;
         let old = parse(&bytes);
-        let lesson = old.as_deref().and_then(Claim::of).map(|(_, claim)| claim.id);
+        let lesson = old.as_ref().and_then(Claim::of).map(|(_, claim)| claim.id);
         let content = match &old {
             _ if bytes.is_empty() => Content::Empty,
             Some(old) if continues(recording, old) => Content::Earlier,

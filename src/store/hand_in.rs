@@ -5,7 +5,7 @@ use super::{Autosave, Entry, FORMAT, Group, Store, Summary, nothing_saved};
 use crate::i18n::{Text, t};
 use crate::lesson::LessonPresenter;
 use crate::lesson::grade::Score;
-use crate::session::{LabRecording, Session};
+use crate::session::{Recording, Session};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -58,7 +58,7 @@ impl Store {
     }
 
     /// The stored attempts that may be versions of `recording`, whose file to hand in is `file`. None is parsed.
-    pub(super) fn related(&self, recording: &LabRecording, file: Option<&Path>) -> Vec<Entry> {
+    pub(super) fn related(&self, recording: &Recording, file: Option<&Path>) -> Vec<Entry> {
         let Summary { lesson: Some(lesson), student, .. } = Summary::of(recording) else { return Vec::new() };
         let mut entries = self.entries(Some(&Group::Attempts(lesson)));
         // The first release stored no id with a personal seed.
@@ -73,7 +73,7 @@ impl Store {
     /// The best version of `recording` with a score above `floor`, among `related` and their files other than `except`.
     pub(super) fn better_version(
         &self,
-        recording: &LabRecording,
+        recording: &Recording,
         mut related: Vec<Entry>,
         except: Option<&Path>,
         floor: Option<Score>,
@@ -122,7 +122,7 @@ impl Store {
     }
 
     /// Stores an attempt from elsewhere as it is, if its replay stops early. Only the shortened replay would be saved otherwise.
-    pub(crate) fn keep_original(&self, recording: &LabRecording, text: &str, title: &str) -> Result<(), Text> {
+    pub(crate) fn keep_original(&self, recording: &Recording, text: &str, title: &str) -> Result<(), Text> {
         let mut summary = Summary { format: FORMAT, title: title.to_owned(), ..Summary::of(recording) };
         let Some(group) = summary.lesson.clone().map(Group::Attempts) else { return Ok(()) };
         summary.score = self.verified(text, None).filter(|score| score.has_ungraded_work);
@@ -147,7 +147,7 @@ impl Autosave {
         let lesson = self.details.lesson.as_ref()?;
         let store = self.store.as_ref()?;
         let name = file_name(&presenter.student().unwrap_or_default(), lesson);
-        let recording = session.lab_recording();
+        let recording = session.recording();
         let text = recording.to_text();
         let score = store.verified(&text, Some(presenter.score(self.points)));
         let mut related = store.related(&recording, self.file());

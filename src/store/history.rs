@@ -3,7 +3,7 @@
 use crate::engine::Time;
 use crate::engine::limits::MAX_GRADED_EVENTS;
 use crate::lesson::Claim;
-use crate::session::{Directive, Entry, Handover, Input, LabRecording, Marker, Moment, Recording, is_read_only_line};
+use crate::session::{Directive, Entry, Handover, Input, Marker, Moment, Recording, is_read_only_line};
 use std::sync::Arc;
 
 /// Maximum length of a command in a list of labs, in characters.
@@ -13,7 +13,7 @@ const COMMAND_CHARS: usize = 60;
 ///
 /// Time counts too, because a step may be completed by waiting. The width of a window does not, and neither does a final
 /// `exit`, which a resumed lesson drops. An attempt that has grown too long has lost its grade.
-pub(super) fn continues(new: &LabRecording, old: &LabRecording) -> bool {
+pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
     if has_too_many_events(new) && !has_too_many_events(old) && Claim::of(old).is_some() {
         return false;
     }
@@ -28,7 +28,7 @@ pub(super) fn continues(new: &LabRecording, old: &LabRecording) -> bool {
 }
 
 /// Whether `new` has changed something since `old`, or has taken a change back. Queries do not count.
-pub(super) fn has_changes_beyond(new: &LabRecording, old: &LabRecording) -> bool {
+pub(super) fn has_changes_beyond(new: &Recording, old: &Recording) -> bool {
     if !old.sides().covers(new.sides()) {
         return true;
     }
@@ -52,8 +52,16 @@ fn without_resizes(recording: &Recording) -> impl Iterator<Item = &Entry> {
 /// The seed and the initial cluster, as text.
 fn setup(recording: &Recording) -> String {
     let (start, end) = (recording.start.clone(), Moment { at: Time::ZERO, event: 0 });
-    Recording { model: String::new(), start, inputs: Arc::default(), marks: Arc::default(), end, fingerprint: None }
-        .to_text()
+    Recording {
+        model: String::new(),
+        start,
+        inputs: Arc::default(),
+        marks: Arc::default(),
+        end,
+        fingerprint: None,
+        setup: Arc::default(),
+    }
+    .to_text()
 }
 
 /// Whether both are attempts at the same lesson with the same seed, which makes their scores comparable.

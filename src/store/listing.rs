@@ -3,7 +3,7 @@
 use super::{Entry, Group, Store, Summary};
 use crate::lesson::Claim;
 use crate::lesson::progress::{Progress, State};
-use crate::session::LabRecording;
+use crate::session::Recording;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,7 +11,7 @@ use std::path::Path;
 /// An entry with its parsed recording.
 pub(crate) struct Stored {
     pub entry: Entry,
-    pub recording: LabRecording,
+    pub recording: Recording,
 }
 
 impl Stored {
@@ -138,7 +138,7 @@ impl Store {
     pub(super) fn file_of(&self, entry: &Entry) -> Option<Stored> {
         let content = self.files.as_ref()?.disk.read(entry.summary.file.as_ref()?).ok()?;
         let text = String::from_utf8(content).ok()?;
-        let recording = LabRecording::parse(&text).ok()?;
+        let recording = Recording::parse(&text).ok()?;
         let found = Summary::of(&recording);
         let has_same_seed = entry.recording().is_none_or(|own| own.start.seed == recording.start.seed);
         let has_same_lesson = found.lesson.is_some() && found.lesson == entry.summary.lesson;

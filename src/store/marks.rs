@@ -4,7 +4,7 @@ use super::history::is_same_exercise;
 use super::{Autosave, Entry, Notice, Store};
 use crate::i18n::t;
 use crate::lesson::LessonPresenter;
-use crate::session::{LabRecording, Recording, Session, Timeline};
+use crate::session::{Recording, Session, Timeline};
 use std::path::Path;
 
 impl Autosave {
@@ -38,12 +38,12 @@ impl Autosave {
 impl Store {
     /// The versions of an attempt in the store and in the files to hand in, of which `file` is its own.
     fn versions_of(&self, session: &Session, file: Option<&Path>) -> Vec<Recording> {
-        let recording = session.lab_recording();
+        let recording = session.recording();
         let mut entries = self.related(&recording, file);
         self.add_files(&mut entries, file);
-        let mut versions: Vec<LabRecording> = entries.iter().filter_map(Entry::recording).collect();
+        let mut versions: Vec<Recording> = entries.iter().filter_map(Entry::recording).collect();
         versions.extend(self.files.as_ref().zip(file).and_then(|(files, path)| files.recording(path)));
         versions.retain(|version| is_same_exercise(version, &recording));
-        versions.into_iter().map(|version| version.run).collect()
+        versions
     }
 }

@@ -9,7 +9,7 @@ use super::slot::Slot;
 use super::{Autosave, Entry, Files, Group, Listing, Notice, Store, Summary, file_beside};
 use crate::i18n::{Text, t};
 use crate::lesson::Claim;
-use crate::session::LabRecording;
+use crate::session::Recording;
 use std::path::{Path, PathBuf};
 
 /// A request to work on a lesson or a kind of incident.
@@ -33,12 +33,12 @@ pub(crate) struct Wanted<'a> {
 }
 
 impl Wanted<'_> {
-    fn accepts(&self, recording: &LabRecording) -> bool {
+    fn accepts(&self, recording: &Recording) -> bool {
         Claim::of(recording).is_some_and(|(_, claim)| claim.id == self.lesson)
             && self.seed.is_none_or(|seed| recording.start.seed.0 == seed)
     }
 
-    fn is_finished(&self, recording: &LabRecording) -> bool {
+    fn is_finished(&self, recording: &Recording) -> bool {
         is_finished(recording, self.has_end_step)
     }
 }
@@ -46,13 +46,13 @@ impl Wanted<'_> {
 /// The answer to a [`Wanted`].
 pub(crate) struct Opened {
     /// What to replay, or `None` for a new attempt.
-    pub recording: Option<LabRecording>,
+    pub recording: Option<Recording>,
     pub autosave: Autosave,
 }
 
 #[derive(Default)]
 struct Choice<'a> {
-    recording: Option<LabRecording>,
+    recording: Option<Recording>,
     origin: Option<&'a Stored>,
     file: Option<PathBuf>,
 }
@@ -83,7 +83,7 @@ impl Store {
     }
 
     /// Saves the work that continues a stored entry, or a recording from elsewhere, in the group that it belongs to.
-    pub(crate) fn open_as_own(&self, recording: &LabRecording, origin: Option<&Entry>) -> Autosave {
+    pub(crate) fn open_as_own(&self, recording: &Recording, origin: Option<&Entry>) -> Autosave {
         self.autosave(Claim::of(recording).map_or(Group::Labs, |(_, claim)| Group::Attempts(claim.id)), origin)
     }
 
@@ -96,7 +96,7 @@ impl Store {
 
     /// Saves the work that continues the recording in a file. If that is one of the user's attempts, it remains one, with
     /// its file to hand in. Anything else becomes a lab, so that looking at a student's file never changes it.
-    pub(crate) fn open_recording(&self, recording: &LabRecording, path: &Path) -> Autosave {
+    pub(crate) fn open_recording(&self, recording: &Recording, path: &Path) -> Autosave {
         let Some(files) = &self.files else { return self.open_lab(None) };
         let path = files.absolute(path);
         let is_at = |entry: &Entry| Path::new(&self.location(entry)) == path;
@@ -232,12 +232,12 @@ fn is_recorded(files: &Files, path: &Path, wanted: &Wanted<'_>, choice: &Choice<
 
 /// Whether some version holds everything that a file does. If none does, the file was continued elsewhere and is the
 /// newest work, unless it is damaged. Being longer does not show that, because a retake may begin like the version before it.
-fn is_stored(in_file: &LabRecording, stored: &[Stored]) -> bool {
+fn is_stored(in_file: &Recording, stored: &[Stored]) -> bool {
     stored.iter().any(|it| continues(&it.recording, in_file))
 }
 
 /// Whether a file holds only an earlier state of `recording`.
-fn is_behind(files: &Files, path: &Path, recording: &LabRecording) -> bool {
+fn is_behind(files: &Files, path: &Path, recording: &Recording) -> bool {
     files.recording(path).is_some_and(|in_file| continues(recording, &in_file) && !continues(&in_file, recording))
 }
 
@@ -254,7 +254,7 @@ fn choose_for_file<'a>(files: &Files, requested: &Path, wanted: &Wanted<'_>, sto
         used.extend(files.used(&beside));
     }
     // With one seed there is one file, the first. Otherwise the last file has the newest attempt.
-    let is_personal = |it: LabRecording| wanted.accepts(&it) && !Summary::of(&it).student.is_empty();
+    let is_personal = |it: Recording| wanted.accepts(&it) && !Summary::of(&it).student.is_empty();
     if wanted.seed.is_none() && !files.recording(requested).is_some_and(is_personal) {
         used.reverse();
     }

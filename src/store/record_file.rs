@@ -10,7 +10,7 @@ use crate::i18n::Text;
 use crate::lesson::Claim;
 use crate::lesson::grade::Score;
 use crate::session::folder::confidential::{self, Scanner};
-use crate::session::{LabRecording, RECORDING_HEAD};
+use crate::session::{RECORDING_HEAD, Recording};
 use std::path::{Path, PathBuf};
 
 /// What the file held after the last save.
@@ -72,7 +72,7 @@ impl RecordFile {
     }
 
     /// What the file held after the last save.
-    pub fn recording(&self) -> Option<&LabRecording> {
+    pub fn recording(&self) -> Option<&Recording> {
         Some(&self.last.as_ref()?.recording)
     }
 
@@ -151,7 +151,7 @@ impl RecordFile {
     }
 
     /// The second file to hand in, for a version with fewer points but more unaided challenges.
-    fn unaided_path(&self, recording: &LabRecording) -> PathBuf {
+    fn unaided_path(&self, recording: &Recording) -> PathBuf {
         let stem = self.path.file_stem().unwrap_or_default().to_string_lossy();
         let first = self.path.with_file_name(format!("{stem}-unaided.rec"));
         let path = numbered(&first).find(|path| {
@@ -260,7 +260,7 @@ fn related(store: Option<&Store>, present: &Version, path: &Path) -> Vec<Entry> 
 }
 
 /// Compares a file's `text`, which parses as `old`, with the present. `is_own_file` says that this work has been saved there.
-fn classify(text: &str, old: Option<&LabRecording>, present: &Version, is_own_file: bool) -> Content {
+fn classify(text: &str, old: Option<&Recording>, present: &Version, is_own_file: bool) -> Content {
     let new = &present.recording;
     let holds_attempt = old.is_some_and(|old| Claim::of(old).is_some());
     if old.is_some_and(|old| continues(new, old)) {

@@ -7,7 +7,7 @@ use super::{Autosave, Damaged, Entry, Group, HandIn, Listing, Row, Store, Summar
 use crate::i18n::{Text, t};
 use crate::lesson::grade::{PartialCredit, Score};
 use crate::lesson::{Claim, LessonPresenter, Phase};
-use crate::session::{LabRecording, Session};
+use crate::session::{Recording, Session};
 use crate::shell::quote;
 use std::cmp::Ordering;
 use std::path::Path;
@@ -180,14 +180,14 @@ impl Autosave {
         &self,
         session: &Session,
         path: &Path,
-        opened: &LabRecording,
+        opened: &Recording,
         shares: &str,
     ) -> Option<Text> {
         if self.stage != Stage::Saved || self.is_attempt() {
             return None;
         }
         let slot = self.slot.as_ref()?;
-        let present = session.lab_recording();
+        let present = session.recording();
         // `save` may have written the file since, and it may be the saved lab itself.
         let in_file = self.store.as_ref()?.files.as_ref()?.recording(path);
         if !in_file.iter().chain([opened]).all(|old| has_changes_beyond(&present, old)) {
@@ -222,7 +222,7 @@ impl Autosave {
             return None;
         }
         let slot = self.slot.as_ref()?;
-        session.lab_recording().warning(&slot.backend.location(&slot.name))
+        session.recording().warning(&slot.backend.location(&slot.name))
     }
 
     /// The last line after an attempt: whether it is saved, and what to hand in. `resume` says how to continue it,

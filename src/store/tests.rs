@@ -152,7 +152,7 @@ impl School {
     }
 
     /// Resumes a recording, or starts the lesson as s1.
-    fn open(&self, lesson: &str, recording: Option<&LabRecording>) -> (Timeline, LessonPresenter) {
+    fn open(&self, lesson: &str, recording: Option<&Recording>) -> (Timeline, LessonPresenter) {
         let (_, entry) = self.course.find(lesson).unwrap();
         let locale = Locale::ENGLISH;
         let attempt = match recording {
@@ -186,20 +186,20 @@ fn sandbox(hosts: u16, lines: &[&str]) -> Session {
 
 #[test]
 fn a_recording_continues_only_what_it_holds() {
-    let recording = |lines| sandbox(1, lines).lab_recording();
+    let recording = |lines| sandbox(1, lines).recording();
     let one = recording(&["echo a"]);
     assert!(continues(&recording(&["echo a", "echo b"]), &one));
     assert!(!continues(&one, &recording(&["echo a", "echo b"])));
     assert!(!continues(&recording(&["echo b"]), &one));
     assert!(continues(&recording(&["echo a", "echo b"]), &recording(&["echo a", "exit"])));
-    assert!(!continues(&sandbox(2, &["echo a"]).lab_recording(), &one), "the cluster differs");
+    assert!(!continues(&sandbox(2, &["echo a"]).recording(), &one), "the cluster differs");
 
     let mut later = sandbox(1, &["echo a"]);
     later.run(later.world().now() + Duration::from_secs(5), |_| true);
-    assert!(continues(&later.lab_recording(), &one) && !continues(&one, &later.lab_recording()));
+    assert!(continues(&later.recording(), &one) && !continues(&one, &later.recording()));
     let mut resized = sandbox(1, &["echo a"]);
     resized.resize(resized.terminals()[0].id, Some(40));
-    assert!(continues(&recording(&["echo a", "echo b"]), &resized.lab_recording()));
+    assert!(continues(&recording(&["echo a", "echo b"]), &resized.recording()));
 }
 
 #[test]
@@ -215,7 +215,7 @@ fn a_new_lab_keeps_the_last_one_even_if_that_is_damaged() {
     let commands: Vec<_> = store.entries(None).into_iter().map(|entry| entry.summary.last_command).collect();
     assert_eq!(commands, [Some("echo second".into()), Some("echo first".into()), None]);
     assert_eq!(disk.text(Path::new("/data/last.rec~")), "cut sho");
-    assert!(LabRecording::parse(&disk.text(last)).is_ok(), "the summary is a comment");
+    assert!(Recording::parse(&disk.text(last)).is_ok(), "the summary is a comment");
 }
 
 #[test]
@@ -241,7 +241,7 @@ fn a_file_that_now_holds_other_work_is_left_alone() {
     autosave.update(timeline.present(), Some(&presenter));
     assert_eq!(disk.text(file), "my essay");
     assert_eq!(store.entries(None)[0].summary.file.as_deref(), Some(Path::new("/home/s1-two.rec")));
-    assert_eq!(disk.text(Path::new("/home/s1-two.rec")), timeline.lab_recording().to_text());
+    assert_eq!(disk.text(Path::new("/home/s1-two.rec")), timeline.recording().to_text());
 }
 
 #[test]
@@ -262,8 +262,8 @@ fn check_earlier_result(events: u64, is_kept: bool) {
     autosave.update(timeline.present(), Some(&presenter));
     let gradable = disk.text(file);
 
-    let mut recording = timeline.lab_recording();
-    recording.run.end.event = events;
+    let mut recording = timeline.recording();
+    recording.end.event = events;
     let summary = Summary::of(&recording);
     let long = autosave::Version::stored(recording.clone(), &recording.to_text(), school.grade(&gradable));
     autosave.file.unwrap().save(&long, decision::Change::Work, Some(&store)).unwrap();

@@ -18,8 +18,6 @@ use super::dispatcher::protocol::SubscriptionChange;
 use super::dispatcher::{AttachmentRequest, DispatcherError, Report, ToAgent, ToDispatcher};
 use super::object::{Id, NodeDescription, NodeKey, Role, Task, TaskKey};
 use super::rules::Rules;
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_agent::*;
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
 use std::collections::{BTreeMap, BTreeSet};

@@ -35,8 +35,6 @@ mod task;
 pub(crate) mod template;
 pub mod time;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_api::*;
 pub use cluster::*;
 pub use container::*;
 pub use container_spec::*;

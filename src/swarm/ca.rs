@@ -17,8 +17,6 @@ pub mod rotation;
 pub mod server;
 
 pub use super::object::pki::{certificate, key, root, token};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_ca::*;
 pub use authority::{CaServer, RenewCall, RenewalResult};
 pub use authorize::{Blacklist, Denied};
 pub use certificate::{CertStatus, Certificate, LoadError, TlsError};

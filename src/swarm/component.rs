@@ -8,8 +8,6 @@
 //! Source: control-plane.md §0, §11.
 
 use super::object::{ContainerId, FileKind, Id, NodeKey, ServiceKey, TaskKey};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_component::*;
 use crate::engine::{Seed, Time};
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -37,11 +37,6 @@ pub mod tree {
     pub use crate::swarm::filesystem::tree::*;
 }
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon::*;
-
-pub use crate::compat::world::arithmetic;
-pub use crate::compat::world::daemon::{Call, CallTimer, LogStream, NotStarted, RoleChange, RoleTimer};
 pub(super) use attachments::AttachCall;
 pub(super) use dispatch::{Handling, SwarmRequest};
 pub use engine::{Container, ContainerEvent, ContainerState, Engine, EngineContext, EngineOutbox, EngineTimer};

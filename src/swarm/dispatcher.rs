@@ -23,8 +23,6 @@ use super::ca::{IssuanceState, RootCa, RootId};
 use super::component::{LeaderTimer, Outbox, Writer};
 use super::object::{FileKey, Node, NodeDescription, NodeKey, NodeState, Role, Task, TaskKey, TaskState};
 use super::store::{ChangeReason, Event, State, Transaction};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_dispatcher::*;
 use crate::engine::{Duration, Seed, Time};
 use crate::net::HostId;
 use dependencies::Dependencies;

@@ -18,8 +18,6 @@ pub use super::dispatcher::protocol::{LogSelector, SubscriptionChange, Subscript
 use super::dispatcher::{Route, ToAgent};
 use super::object::{Id, NodeKey, Task, TaskKey, TaskState};
 use super::store::{Event, State};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_logbroker::*;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use std::collections::BTreeMap;

@@ -33,8 +33,6 @@ pub use peers::{Peer, Peers};
 pub(crate) use steady::SessionService;
 
 use super::store::{LineageId, Proposal, Staged, State};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_manager::*;
 use crate::engine::{Duration, Stream, Time};
 use crate::net::HostId;
 use crate::raft::{

@@ -16,8 +16,6 @@ pub mod names;
 pub mod path;
 
 pub use super::networkdb::{balancer, gossip, ingress, keys, packets, record, spread, view};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_network::*;
 pub use lifecycle::{NetworkTimer, SandboxEvent};
 
 /// The default bridge network.

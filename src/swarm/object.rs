@@ -22,8 +22,6 @@ mod task;
 #[cfg(test)]
 pub(crate) mod testing;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_object::*;
 pub use cluster::*;
 pub use file::*;
 pub use id::*;

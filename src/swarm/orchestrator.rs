@@ -35,8 +35,6 @@ mod updaters;
 #[cfg(test)]
 mod tests;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_orchestrator::*;
 pub(crate) use dirty::DirtyTest;
 pub use loops::Orchestrators;
 pub use restart::DelayedStartStatus;

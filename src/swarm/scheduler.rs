@@ -292,7 +292,7 @@ impl Scheduler {
     }
 
     /// Handles the debounce timer.
-    pub(crate) fn on_timer(&mut self, _state: &State, now: Time, out: &mut Outbox) {
+    pub fn on_timer(&mut self, _state: &State, now: Time, out: &mut Outbox) {
         self.timer_set = false;
         match self.debounce {
             Some(debounce) if debounce.due > now => self.set_timer(debounce.due, out),

@@ -15,8 +15,6 @@ mod state;
 mod table;
 mod transaction;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_store::*;
 pub use lineage::{Lineage, LineageId};
 pub(crate) use releases::{ReleaseRecord, Releases};
 pub(crate) use services::ServiceTotals;

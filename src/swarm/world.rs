@@ -52,12 +52,9 @@ pub(crate) use fault::{AnyFault, FaultRole, PrivateFault};
 pub use fault::{Backup, Fault, FaultError};
 pub use host::{DaemonState, Host};
 pub(crate) use requests::probe::{Footprint, Obstacle, Probe, ProbeReply, ProbeResult, Prober, RatedLink, packet_word};
-pub(crate) use requests::step_process;
 pub(crate) use setup::{HOST_NAME_RULE, is_host_address, is_host_name};
 pub use setup::{HostSpec, WorldConfig};
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_world::*;
 use crate::engine::{Duration, EventId, Kernel, LimitReached, Origin, Replay, Seed, Time, Trace, work};
 use crate::i18n::Text;
 use crate::net::{Boot, HostId, Net};

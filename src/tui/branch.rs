@@ -4,8 +4,6 @@
 
 use super::history::EventHistory;
 use super::snapshot::ClusterSnapshot;
-#[doc(hidden)]
-pub use crate::compat::aliases::tui_branch::*;
 use crate::engine::Time;
 use crate::session::Timeline;
 

@@ -3,8 +3,6 @@
 
 use super::table::row;
 use super::theme::{StyleRole, Theme};
-#[doc(hidden)]
-pub use crate::compat::aliases::tui_canvas::*;
 use crate::engine::{Duration, EventId, Time};
 use crate::i18n::{Locale, Text, t};
 use ratatui::buffer::Buffer;

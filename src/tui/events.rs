@@ -2,8 +2,6 @@
 
 use super::canvas::Subject;
 use super::messages::Messages;
-#[doc(hidden)]
-pub use crate::compat::aliases::tui_events::*;
 use crate::engine::{EventId, Record};
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;

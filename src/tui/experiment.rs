@@ -38,7 +38,7 @@ impl SeedsRequest {
         let mut sides = Sides::default();
         (0..SIDES.len()).for_each(|side| sides.set(side, comparison.line(side).unwrap_or_default()));
         session.set_sides(sides.clone());
-        let recording = session.lab_recording();
+        let recording = session.recording();
         let text = recording.to_text();
         // Different sessions get different names, so saving one never replaces another.
         let name = format!("lab-{}.rec", &digest(&[&text])[..8]);

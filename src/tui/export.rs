@@ -1,8 +1,6 @@
 //! Exports a drawn buffer as plain text, ANSI text, SVG or an asciinema recording.
 
 use super::lab::Lab;
-#[doc(hidden)]
-pub use crate::compat::aliases::tui_export::*;
 use crate::engine::{Duration, Time};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;

@@ -7,8 +7,6 @@ use super::events::{Kind, kind_of};
 use super::filter::Filter;
 use super::leaders::Leaders;
 use super::theme::SERVICE_COLOURS;
-#[doc(hidden)]
-pub use crate::compat::aliases::tui_history::*;
 use crate::engine::{EventId, Mark, Record, Time};
 use crate::net::HostId;
 use crate::observe::events::role_of;
@@ -141,7 +139,7 @@ fn is_same_command(world: &World, event: EventId, record: &Record<TraceEvent>) -
 
 impl EventHistory {
     /// Indexes the records added since the last call.
-    pub(crate) fn update(&mut self, world: &World, filter: Option<&Filter>) {
+    pub fn update(&mut self, world: &World, filter: Option<&Filter>) {
         let trace = &world.env.trace;
         let mark = trace.mark();
         if self.indexed == Some(mark) {

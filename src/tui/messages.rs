@@ -268,12 +268,6 @@ impl Messages {
     pub(crate) fn render(&self, text: &Text) -> String {
         text.render(self.locale())
     }
-
-    /// Returns the text unchanged. Kept for compatibility.
-    #[deprecated(note = "use `tui::events::told` or `tui::events::sentence`, which render events in any locale")]
-    pub fn says(&self, text: &str) -> String {
-        text.to_owned()
-    }
 }
 
 /// Replaces each `{}` in a label with the next value. Plural forms are not applied.

@@ -3,7 +3,7 @@
 use crate::i18n::{Text, t};
 use crate::scenario::Plan;
 use crate::scenario::run::Options;
-use crate::session::{LabRecording, Sides};
+use crate::session::{Recording, Sides};
 
 pub(crate) struct Question {
     /// The name of a built-in scenario. It runs under Swarm's own policy, as side A.
@@ -62,7 +62,7 @@ impl Question {
 }
 
 /// Runs a scenario for a lab to open. The recording keeps the scenario, and the sides if it is a question.
-pub(crate) fn record(plan: &Plan, seed: Option<u64>) -> LabRecording {
+pub(crate) fn record(plan: &Plan, seed: Option<u64>) -> Recording {
     let mut session = plan.run(&Options { seed, ..Options::default() }).run.session;
     session.set_scenario(plan.source.clone());
     if let Some(question) = Question::of(plan) {
@@ -70,5 +70,5 @@ pub(crate) fn record(plan: &Plan, seed: Option<u64>) -> LabRecording {
         sides.set(1, question.alternative);
         session.set_sides(sides);
     }
-    session.lab_recording()
+    session.recording()
 }

@@ -1,7 +1,5 @@
 //! A snapshot of the reported and actual cluster state, shared by all views.
 
-#[doc(hidden)]
-pub use crate::compat::aliases::tui_snapshot::*;
 use crate::engine::Time;
 use crate::observe::{Container, Host, Node, Raft, Root, Service, Task, Text, View, WorldView};
 use crate::session::{AssessmentCache, Session};

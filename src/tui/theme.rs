@@ -4,8 +4,6 @@
 //! Colour is never the only cue: every state also has a letter or shape, and bold, underline and reverse video remain
 //! without colour.
 
-#[doc(hidden)]
-pub use crate::compat::aliases::tui_theme::*;
 use ratatui::style::{Color, Modifier, Style};
 
 /// The semantic role of a piece of text.

@@ -15,8 +15,6 @@ use super::history::EventHistory;
 use super::layout::Rows;
 use super::messages::Messages;
 use super::snapshot::ClusterSnapshot;
-#[doc(hidden)]
-pub use crate::compat::aliases::tui_view::*;
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::observe::assessment::Assessment;

@@ -2,7 +2,6 @@
 //!
 //! `support` holds the shared helpers.
 
-#![allow(deprecated, reason = "these tests reach some internals only by their released names")]
 #![cfg_attr(not(target_os = "linux"), allow(dead_code, unused_imports, reason = "some tests need Unix or Linux"))]
 
 mod architecture;

@@ -22,7 +22,7 @@ pub(super) fn prepare<'a>(
     if recording.is_restricted() {
         return Err(format!("{file}: the incident has not been submitted, so its cause is hidden"));
     }
-    let replayed = recording.replay().map_err(|error| format!("{file}: {error}"))?;
+    let replayed = Session::replay(&recording).map_err(|error| format!("{file}: {error}"))?;
     if let Some(warning) = replayed.warning {
         errln!("swarmlab: {warning}");
     }

@@ -93,8 +93,8 @@ mod tests {
     use super::super::{CommandInput, RecordedInput};
     use super::*;
     use crate::docker::invocation::{Resolved, resolve};
-    use crate::docker::testing::{NOW, cluster, words};
-    use crate::docker::{Client, Effect, Environment, Input};
+    use crate::docker::testing::{NOW, cluster, serve, words};
+    use crate::docker::{Action, Client, Environment};
     use crate::swarm::api::Response;
 
     #[test]
@@ -125,19 +125,17 @@ mod tests {
 
     #[test]
     fn a_clone_in_the_middle_of_a_loop_prints_the_same() {
-        let step = |client: &mut Client, effects: &[Effect]| match effects.last() {
-            Some(Effect::Request { request, body }) => {
-                client.step(Input::Answer { request: *request, answer: cluster(body) }, NOW)
-            }
+        let step = |client: &mut Client, effects: &[Action]| match effects.last() {
+            Some(Action::Call { request, call }) => serve(client, *request, call, NOW, cluster),
             _ => effects.to_vec(),
         };
         let line = "node inspect --format {{.Description.Hostname}} node1 missing node2 node3";
-        let (mut client, mut effects) = Client::start(&words(line), Environment::default(), NOW);
+        let (mut client, mut effects) = Client::spawn(&words(line), None, Environment::default(), NOW);
         while !client.is_done() {
             let cloned = step(&mut client.clone(), &effects);
             effects = step(&mut client, &effects);
             assert_eq!(format!("{cloned:?}"), format!("{effects:?}"));
         }
-        assert!(matches!(&effects[0], Effect::Stdout(text) if text == "node1\nnode2\nnode3\n"), "{effects:?}");
+        assert!(matches!(&effects[0], Action::Stdout(text) if text == "node1\nnode2\nnode3\n"), "{effects:?}");
     }
 }

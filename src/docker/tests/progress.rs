@@ -1,7 +1,7 @@
 //! Progress output of attached commands, in a pipe and on a terminal. cli.md §6.
 
-use crate::docker::testing::{NOW, RunResult, SECOND, cluster, nodes, run_in, run_with, services, tasks, words};
-use crate::docker::{Client, Effect, Environment, Input};
+use crate::docker::testing::{NOW, RunResult, SECOND, cluster, nodes, run_in, run_with, serve, services, tasks, words};
+use crate::docker::{Action, Client, Environment, Input};
 use crate::swarm::api::{
     Answer, JobStatus, ObjectVersion, Request, Response, Service, ServiceMode, Task, UpdateStatus,
 };
@@ -239,37 +239,26 @@ fn terminal_shows_one_line_per_id() {
 fn interrupted(states: &[&[&str]], ticks_before: usize) -> (String, Option<i32>) {
     let mut daemon = ticks(states, None);
     let environment = Environment { terminal_width: Some(130), ..Environment::default() };
-    let (mut client, mut effects) = Client::start(&words("service create nginx"), environment, NOW);
+    let (mut client, mut effects) = Client::spawn(&words("service create nginx"), None, environment, NOW);
     let mut timers = 0;
-    loop {
-        let mut next = None;
-        for effect in effects {
-            match effect {
-                Effect::Request { request, body } => {
-                    next = Some(Input::Answer { request, answer: daemon(&body, NOW) });
-                }
-                Effect::Timer { .. } => {
-                    timers += 1;
-                    next = Some(if timers == ticks_before { Input::Interrupt } else { Input::Timer });
-                }
-                Effect::Exit(_) => panic!("too early"),
-                _ => {}
+    while timers < ticks_before {
+        effects = match effects.last().expect("something to do") {
+            Action::Call { request, call } => serve(&mut client, *request, call, NOW, |body| daemon(body, NOW)),
+            Action::Timer { .. } => {
+                timers += 1;
+                client.handle(if timers == ticks_before { Input::Interrupt } else { Input::Timer }, NOW)
             }
-        }
-        let stop = matches!(next, Some(Input::Interrupt));
-        effects = client.step(next.expect("something to do"), NOW);
-        if stop {
-            break;
-        }
+            other => panic!("too early: {other:?}"),
+        };
     }
     assert!(client.is_done());
-    assert!(client.step(Input::Timer, NOW).is_empty());
+    assert!(client.handle(Input::Timer, NOW).is_empty());
     let mut text = String::new();
     let mut status = None;
     for effect in effects {
         match effect {
-            Effect::Stdout(out) => text.push_str(&out),
-            Effect::Exit(code) => status = Some(code),
+            Action::Stdout(out) => text.push_str(&out),
+            Action::Exit(code) => status = Some(code),
             other => panic!("{other:?}"),
         }
     }
@@ -291,9 +280,9 @@ fn ctrl_c_continues_in_background() {
 
 #[test]
 fn ctrl_c_during_a_request_exits_130() {
-    let (mut client, _) = Client::start(&words("service ls"), Environment::default(), NOW);
-    assert_eq!(client.clone().step(Input::Interrupt, NOW), [Effect::Exit(130)]);
-    assert!(client.step(Input::Timer, NOW).is_empty());
+    let (mut client, _) = Client::spawn(&words("service ls"), None, Environment::default(), NOW);
+    assert!(matches!(client.clone().handle(Input::Interrupt, NOW)[..], [Action::Exit(130)]));
+    assert!(client.handle(Input::Timer, NOW).is_empty());
 }
 
 /// Stub daemon with a job in iteration 2. Each poll's tasks are given as `(iteration, slot or node, state)`.

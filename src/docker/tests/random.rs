@@ -2,8 +2,8 @@
 //! cloned.
 
 use crate::docker::flags::{Flag, Kind};
-use crate::docker::testing::{api_error, cluster, run_in, services, tasks};
-use crate::docker::{Client, Effect, Environment, Input, complete, table};
+use crate::docker::testing::{api_error, cluster, run_in, serve, services, tasks};
+use crate::docker::{Action, Client, Environment, Input, complete, table};
 use crate::swarm::api::{Answer, Failure, NoAnswer, Request, Response, Task, TaskStatus};
 use proptest::prelude::*;
 use std::sync::Arc;
@@ -131,17 +131,20 @@ proptest! {
 
     #[test]
     fn clone_behaves_like_the_original(words in line()) {
-        let (mut client, mut effects) = Client::start(&words, Environment::default(), 0);
+        let (mut client, mut effects) = Client::spawn(&words, None, Environment::default(), 0);
         for now in 1..40 {
-            let Some(input) = effects.iter().find_map(|effect| match effect {
-                Effect::Request { request, body } => Some(Input::Answer { request: *request, answer: cluster(body) }),
-                Effect::Timer { .. } => Some(Input::Timer),
-                Effect::ReadFile { path } => Some(Input::File { path: path.clone(), content: Err("no".into()) }),
+            let step = |client: &mut Client| match effects.last()? {
+                Action::Call { request, call } => Some(serve(client, *request, call, now, cluster)),
+                Action::Timer { .. } => Some(client.handle(Input::Timer, now)),
+                Action::ReadFile { path } => {
+                    Some(client.handle(Input::File { path: path.clone(), content: Err("no".into()) }, now))
+                }
                 _ => None,
-            }) else { break };
-            let mut clone = client.clone();
-            effects = client.step(input.clone(), now);
-            prop_assert_eq!(&effects, &clone.step(input, now));
+            };
+            let cloned = step(&mut client.clone());
+            let Some(next) = step(&mut client) else { break };
+            prop_assert_eq!(format!("{:?}", Some(&next)), format!("{cloned:?}"));
+            effects = next;
         }
     }
 

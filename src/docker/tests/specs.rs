@@ -1,7 +1,6 @@
 //! The specs that `service create` and `service update` send. cli.md §7, §8.
 
 use crate::docker::testing::{cluster, run, run_with, services};
-use crate::swarm::api::call::ApiCall;
 use crate::swarm::api::{
     EndpointSpec, HealthConfig, ImageSummary, Placement, PortConfig, Request, Response, RestartPolicy, ServiceMode,
     ServiceSpec, UpdateConfig,
@@ -11,11 +10,7 @@ use std::sync::Arc;
 pub fn created(line: &str) -> ServiceSpec {
     let result = run(&format!("service create -d {line}"));
     assert_eq!(result.status, Some(0), "{}", result.stderr);
-    match result
-        .requests
-        .into_iter()
-        .find(|request| matches!(ApiCall::from_released(request.clone()), ApiCall::Engine(_)))
-    {
+    match result.requests.into_iter().next() {
         Some(Request::ServiceCreate { spec, .. }) => *spec,
         other => panic!("{other:?}"),
     }

@@ -1,7 +1,7 @@
 //! `docker stack` against a stub daemon: requests, output and error messages. cli.md §10, §12.
 
-use crate::docker::testing::{NOW, RunResult, api_error, cluster, services, words};
-use crate::docker::{Client, Effect, Environment, Input};
+use crate::docker::Environment;
+use crate::docker::testing::{RunResult, api_error, cluster, run_with_files, services, words};
 use crate::swarm::api::{
     Answer, ContainerSpec, Labels, Mount, NetworkAttachmentConfig, Request, Response, Service, ServiceMode,
     ServiceSpec, VolumeOptions,
@@ -13,30 +13,9 @@ const NOTICE: &str = "Since --detach=false was not specified, tasks will be crea
 
 /// Runs `docker LINE` in `/home/lab` with the given files.
 fn run(line: &str, files: &[(&str, &str)], mut daemon: impl FnMut(&Request) -> Answer) -> RunResult {
-    let mut result = RunResult::default();
     let environment = Environment { host: "node1".into(), directory: "/home/lab".into(), ..Environment::default() };
-    let (mut client, mut effects) = Client::start(&words(line), environment, NOW);
-    while !effects.is_empty() {
-        let mut input = None;
-        for effect in effects {
-            match effect {
-                Effect::Stdout(text) => result.stdout.push_str(&text),
-                Effect::Stderr(text) => result.stderr.push_str(&text),
-                Effect::Exit(status) => result.status = Some(status),
-                Effect::Timer { .. } => panic!("it waits"),
-                Effect::ReadFile { path } => {
-                    let found = files.iter().find(|(name, _)| *name == path);
-                    let content = found.map(|(_, text)| Arc::from(text.as_bytes()));
-                    input = Some(Input::File { path, content: content.ok_or("no such file or directory".into()) });
-                }
-                Effect::Request { request, body } => {
-                    input = Some(Input::Answer { request, answer: daemon(&body) });
-                    result.requests.push(body);
-                }
-            }
-        }
-        effects = input.map(|input| client.step(input, NOW)).unwrap_or_default();
-    }
+    let result = run_with_files(&words(line), environment, files, |request, _| daemon(request));
+    assert_eq!(result.elapsed, 0, "it waits");
     result
 }
 

@@ -216,7 +216,7 @@ impl Experiment {
 /// Covers what decides the runs. The sides do not, because `--policy` replaces them.
 fn digest_of(recording: &Recording, scenario: Option<&ScenarioRun>) -> String {
     let scenario = scenario.map(|run| (run.inputs, run.end));
-    let inputs = Recording { marks: Arc::default(), ..recording.clone() }.to_text();
+    let inputs = Recording { marks: Arc::default(), setup: Arc::default(), ..recording.clone() }.to_text();
     digest(&[&inputs, &format!("{scenario:?}")])
 }
 

@@ -51,7 +51,7 @@ impl<'a> Arrivals<'a> {
         Some(DueCommand {
             number: self.number - 1,
             origin: Origin::Workload { line: command.line },
-            definition: Step::unparsed(command.at, self.host, &command.text),
+            definition: Step::generated(command.at, self.host, &command.text),
             prepared: command.prepared(),
         })
     }

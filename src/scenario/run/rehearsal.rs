@@ -56,7 +56,7 @@ fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Plan, chaos: &Chaos, conf
         let events = world.env.trace.since(mark).map(|record| &record.what);
         let Some(fault) = planner.observe(events, world) else { continue };
         for (command, _) in chaos::commands(std::slice::from_ref(&fault)) {
-            rehearsal.runner.add_chaos_step(Step::unparsed(command.at, host, &command.line));
+            rehearsal.runner.add_chaos_step(Step::generated(command.at, host, &command.line));
         }
         rehearsal.runner.retries.faults.push(fault);
         if plan.has_settled_chaos() {

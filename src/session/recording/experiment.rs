@@ -111,8 +111,13 @@ impl Session {
         &self.experiment_setup
     }
 
-    pub(in crate::session) fn set_experiment_setup(&mut self, setup: Arc<ExperimentSetup>) {
-        self.experiment_setup = setup;
+    /// The setup without a scenario whose traces would make a recording too large to open.
+    pub(in crate::session) fn storable_setup(&self) -> Arc<ExperimentSetup> {
+        let mut setup = self.experiment_setup.clone();
+        if setup.scenario.as_ref().is_some_and(|run| !run.source.fits_in_recording()) {
+            Arc::make_mut(&mut setup).scenario = None;
+        }
+        setup
     }
 
     /// Notes that everything so far is a run of this scenario.

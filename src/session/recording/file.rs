@@ -11,7 +11,7 @@ mod image;
 mod shape;
 
 use super::experiment::ExperimentSetup;
-use super::{Entry, Input, LabRecording, Mark, Moment, Recording};
+use super::{Entry, Input, Mark, Moment, Recording};
 use crate::engine::{Duration, Seed, Time, limits};
 use crate::net::HostId;
 use crate::session::files::folder::pack::{has_removals, unpack};
@@ -76,14 +76,14 @@ fn format_for(entry: &Entry) -> i64 {
 }
 
 /// The earliest format that holds everything.
-fn format_of(recording: &Recording, setup: &ExperimentSetup) -> i64 {
-    if *setup != ExperimentSetup::default() {
+fn format_of(recording: &Recording) -> i64 {
+    if *recording.setup != ExperimentSetup::default() {
         return EXPERIMENT_FORMAT;
     }
     recording.inputs.iter().map(format_for).max().unwrap_or(PLAIN_FORMAT)
 }
 
-pub(super) fn write(recording: &Recording, setup: &ExperimentSetup) -> String {
+pub(super) fn write(recording: &Recording) -> String {
     let config = &recording.start;
     let name = |host: HostId| config.hosts.get(host.index()).map_or_else(String::new, |host| host.name.clone());
     let hidden = recording.hidden_inputs();
@@ -112,7 +112,7 @@ pub(super) fn write(recording: &Recording, setup: &ExperimentSetup) -> String {
     };
     let Seed(seed) = config.seed;
     let file = FileRecording {
-        format: format_of(recording, setup),
+        format: format_of(recording),
         model: recording.model.clone(),
         seed: seed.into(),
         fingerprint: recording.fingerprint.map(|fingerprint| fingerprint.to_string()),
@@ -122,8 +122,8 @@ pub(super) fn write(recording: &Recording, setup: &ExperimentSetup) -> String {
         daemon: (&config.settings).into(),
         host: if Hosts::of(config).is_some() { Vec::new() } else { config.hosts.iter().map(Into::into).collect() },
         image: config.catalogue.entries().map(|(name, _)| image::FileImage::of(name, &config.catalogue)).collect(),
-        scenario: setup.scenario.as_ref().map(FileScenario::of),
-        sides: FileSides::of(&setup.sides),
+        scenario: recording.setup.scenario.as_ref().map(FileScenario::of),
+        sides: FileSides::of(recording.sides()),
         mark: recording
             .marks
             .iter()
@@ -140,7 +140,7 @@ pub(super) fn write(recording: &Recording, setup: &ExperimentSetup) -> String {
     format!("{HEAD}. It rebuilds every event of a session.\n{text}")
 }
 
-pub(super) fn read(text: &str) -> Result<LabRecording, RecordingError> {
+pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     if text.len() > MAX_BYTES {
         return Err(RecordingError::TooLarge(text.len()));
     }
@@ -170,10 +170,11 @@ pub(super) fn read(text: &str) -> Result<LabRecording, RecordingError> {
     let fingerprint = file.fingerprint.map(|text| text.parse()).transpose();
     let fingerprint = fingerprint.map_err(|error| invalid("fingerprint", format!("{error}")))?;
     let (start, inputs, marks) = (Arc::new(start), Arc::new(inputs), Arc::new(marks));
-    let run = Recording { model: file.model, start, inputs, marks, end, fingerprint };
-    let scenario = file.scenario.map(|scenario| scenario.read(&run)).transpose()?;
+    let mut recording = Recording { model: file.model, start, inputs, marks, end, fingerprint, setup: Arc::default() };
+    let scenario = file.scenario.map(|scenario| scenario.read(&recording)).transpose()?;
     let sides = file.sides.map(FileSides::read).unwrap_or_default();
-    Ok(LabRecording { run, setup: Arc::new(ExperimentSetup { scenario, sides }) })
+    recording.setup = Arc::new(ExperimentSetup { scenario, sides });
+    Ok(recording)
 }
 
 /// Parser state for checking that inputs are in order and refer to open terminals.

@@ -27,7 +27,7 @@ pub(crate) fn grammar(rules: &Rules) -> Grammar {
 }
 
 /// Parses one or more lines.
-pub(crate) fn parse_script(source: &str) -> Result<Arc<List>, LocatedError> {
+pub fn parse_script(source: &str) -> Result<Arc<List>, LocatedError> {
     shell::parse(source, LAB)
 }
 

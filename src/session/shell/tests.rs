@@ -1,75 +1,83 @@
 //! Tests of the shell grammar and of error positions.
 
-#![allow(deprecated, reason = "the released tree is tested too")]
-
 use super::*;
 use crate::observe::tests::settings;
+use crate::shell::syntax::{Chain, Command, Kind, List, Mode, PieceKind, Pipeline, Redirect, Word};
+use std::sync::Arc;
+
+fn parse(source: &str) -> Result<Arc<List>, ShellError> {
+    Ok(parse_script(source)?)
+}
 
 /// Renders a syntax tree compactly.
 fn compact(list: &List) -> String {
-    let word = |word: &Word| -> String {
-        word.pieces
-            .iter()
-            .map(|piece| {
-                let text = match &piece.kind {
-                    PieceKind::Text(text) => text.replace('\n', "⏎"),
-                    PieceKind::Variable(name) => format!("${{{name}}}"),
-                    PieceKind::Status => "${?}".to_string(),
-                    PieceKind::Sum(text) => format!("$(({text}))"),
-                    PieceKind::Substitution(list) => format!("$({})", compact(list)),
-                };
-                if piece.quoted && matches!(piece.kind, PieceKind::Text(_)) { format!("'{text}'") } else { text }
-            })
-            .collect()
-    };
-    let command = |command: &Command| match command {
-        Command::Verb(verb) => format!("<{}>", verb.text),
-        Command::Compound(compound) => {
-            let inside: Vec<String> = compound.kind.lists().into_iter().map(compact).collect();
-            let words: Vec<String> = compound.head.words.iter().map(word).collect();
-            let name = match &compound.kind {
-                CompoundKind::Group(_) => "group".to_owned(),
-                CompoundKind::If { .. } => "if".to_owned(),
-                CompoundKind::Loop { until, .. } => (if *until { "until" } else { "while" }).to_owned(),
-                CompoundKind::For { name, .. } => format!("for {name}={}", words.join(",")),
-            };
-            format!("{name}{{{}}}{}", inside.join(" / "), ">".repeat(compound.head.redirects.len()))
-        }
-        Command::Simple(simple) => {
-            let mut parts: Vec<String> =
-                simple.assignments.iter().map(|set| format!("{}={}", set.name, word(&set.value))).collect();
-            parts.extend(simple.words.iter().map(word));
-            parts.extend(simple.redirects.iter().map(|redirect| match &redirect.kind {
-                RedirectKind::Out(file) => format!(">{}", word(file)),
-                RedirectKind::Append(file) => format!(">>{}", word(file)),
-                RedirectKind::In(file) => format!("<{}", word(file)),
-                RedirectKind::Here(body) => format!("<<{}", word(body)),
-                RedirectKind::ErrToOut => "2>&1".to_string(),
-                RedirectKind::OutToErr => ">&2".to_string(),
-                RedirectKind::Err(file) => format!("2>{}", word(file)),
-                RedirectKind::ErrAppend(file) => format!("2>>{}", word(file)),
-                RedirectKind::Both(file) => format!("&>{}", word(file)),
-            }));
-            format!("[{}]", parts.join(" "))
-        }
-    };
-    let pipeline = |line: &Pipeline| {
-        let marks = [(line.not, "!"), (line.timed, "time ")].map(|(is, mark)| if is { mark } else { "" });
-        marks.concat() + &line.commands.iter().map(command).collect::<Vec<_>>().join("|")
-    };
-    let chain = |chain: &AndOr| {
-        let mut out = pipeline(&chain.first);
-        for (connective, next) in &chain.rest {
-            out += if *connective == Connective::And { "&&" } else { "||" };
-            out += &pipeline(next);
-        }
-        out
-    };
+    let chain = |chain: &Arc<Chain>| chain.pipelines.iter().map(|it| compact_pipeline(it)).collect::<String>();
     list.items.iter().map(chain).collect::<Vec<_>>().join("; ")
 }
 
+fn compact_pipeline(pipeline: &Pipeline) -> String {
+    let marks = [
+        (pipeline.needs_success == Some(true), "&&"),
+        (pipeline.needs_success == Some(false), "||"),
+        (pipeline.negated, "!"),
+        (pipeline.timed, "time "),
+    ];
+    let commands: Vec<String> = pipeline.commands.iter().map(|command| compact_command(command)).collect();
+    marks.map(|(is_set, mark)| if is_set { mark } else { "" }).concat() + &commands.join("|")
+}
+
+fn compact_command(command: &Command) -> String {
+    let words: Vec<String> = command.words.iter().map(compact_word).collect();
+    let name = match &command.kind {
+        Kind::Raw => return format!("<{}>", join_lines(&command.text)),
+        Kind::Simple | Kind::Arithmetic | Kind::Conditional(_) => {
+            let assignments = command.assignments.iter();
+            let assignments =
+                assignments.map(|set| format!("{}={}", set.name, set.words().map(compact_word).collect::<String>()));
+            let parts = assignments.chain(words).chain(command.redirects.iter().map(compact_redirect));
+            return format!("[{}]", parts.collect::<Vec<_>>().join(" "));
+        }
+        Kind::Function { name, body } => return format!("{name}(){}", compact_command(body)),
+        Kind::Group(_) => "group".to_owned(),
+        Kind::Subshell(_) => "subshell".to_owned(),
+        Kind::If { .. } => "if".to_owned(),
+        Kind::Case(_) => format!("case {}", words.join(",")),
+        Kind::Loop { until: true, .. } => "until".to_owned(),
+        Kind::Loop { until: false, .. } => "while".to_owned(),
+        Kind::For { name, .. } => format!("for {name}={}", words.join(",")),
+    };
+    let inside: Vec<String> = command.lists().into_iter().map(|list| compact(list)).collect();
+    format!("{name}{{{}}}{}", inside.join(" / "), ">".repeat(command.redirects.len()))
+}
+
+fn compact_redirect(redirect: &Redirect) -> String {
+    let operator = match redirect.mode {
+        Mode::Read => "<",
+        Mode::Here => "<<",
+        Mode::Duplicate => ">&",
+        Mode::Write { both: true, .. } => "&>",
+        Mode::Write { append: true, .. } => ">>",
+        Mode::Write { append: false, .. } => ">",
+    };
+    format!("{}{operator}{}", if redirect.fd == 2 { "2" } else { "" }, compact_word(&redirect.target))
+}
+
+fn compact_word(word: &Word) -> String {
+    let pieces = word.pieces.iter().map(|piece| match &piece.kind {
+        PieceKind::Text(text) if piece.quoted => format!("'{}'", text.replace('\n', "⏎")),
+        PieceKind::Text(text) => text.clone(),
+        PieceKind::Parameter(name, None) => format!("${{{name}}}"),
+        PieceKind::Parameter(name, Some(modifier)) => {
+            format!("${{{name}{}{}}}", modifier.operator, modifier.words().map(compact_word).collect::<String>())
+        }
+        PieceKind::Arithmetic(sum) => format!("$(({}))", sum.display()),
+        PieceKind::Substitution(list) => format!("$({})", compact(list)),
+    });
+    pieces.collect()
+}
+
 fn tree(source: &str) -> String {
-    compact(&parse(source, Dialect::Lab).unwrap_or_else(|error| panic!("{}", error.render(source))))
+    compact(&parse(source).unwrap_or_else(|error| panic!("{}", error.render(source))))
 }
 
 #[test]
@@ -118,8 +126,8 @@ fn parses_grammar_examples() {
         ("for h in w1 w2; do kill $h; done", "for h=w1,w2{<kill $h>}"),
         ("time a $((1 + (2*3))) \"$((i))\"", "time [a $((1 + (2*3))) $((i))]"),
         ("a <<< b &> f; c >&2 2>> g", "[a <<b'⏎' &>f]; [c >&2 2>>g]"),
-        ("f() (kill $1)", "group{group{<kill $1>}}"),
-        ("case a in b) c ${d:-$(e)};; esac", "if{ / [c ${d:-$(e)}$([e])]}"),
+        ("f() (kill $1)", "f()subshell{<kill $1>}"),
+        ("case a in b) c ${d:-$(e)};; esac", "case a{[c ${d:-$([e])}]}"),
         ("echo for if done", "[echo for if done]"),
         ("echo héllo \"wörld\"", "[echo héllo 'wörld']"),
         ("partition m1 m2 | m3\\\n w1 # so\nhosts", "<partition m1 m2 | m3   w1>; <hosts>"),
@@ -180,7 +188,7 @@ fn syntax_errors_show_position_and_cause() {
         "ok; é | ; b",
         "line one\nline `two",
     ] {
-        let error = parse(source, Dialect::Lab).expect_err(source);
+        let error = parse(source).expect_err(source);
         rendered += &error.render(source);
         if error.incomplete {
             rendered += "  (more may follow)\n";
@@ -192,9 +200,9 @@ fn syntax_errors_show_position_and_cause() {
 #[test]
 fn limits_are_reported_as_errors() {
     let deep = "$(".repeat(MAX_SHELL_DEPTH + 1);
-    assert!(parse(&deep, Dialect::Lab).unwrap_err().message.contains("more than 32"));
+    assert!(parse(&deep).unwrap_err().message.contains("more than 32"));
     let long = "a".repeat(MAX_SHELL_BYTES + 1);
-    assert!(parse(&long, Dialect::Lab).unwrap_err().message.contains("input is too long"));
+    assert!(parse(&long).unwrap_err().message.contains("input is too long"));
 }
 
 /// Asserts that every span is valid and covers the right text.
@@ -202,27 +210,17 @@ fn check_spans(source: &str, list: &List) {
     let inside = |span: Span| source.get(span.start..span.end).expect("a span on character boundaries");
     for item in &list.items {
         inside(item.span);
-        for pipeline in std::iter::once(&item.first).chain(item.rest.iter().map(|(_, next)| next)) {
-            for command in &pipeline.commands {
-                inside(command.span());
-                let simple = match command {
-                    Command::Simple(simple) => simple,
-                    Command::Compound(compound) => {
-                        compound.kind.lists().into_iter().for_each(|list| check_spans(source, list));
-                        &compound.head
-                    }
-                    Command::Verb(_) => continue,
-                };
-                for piece in simple.words.iter().flat_map(|word| &word.pieces) {
-                    inside(piece.span);
-                    match &piece.kind {
-                        PieceKind::Text(text) if !piece.quoted && !inside(piece.span).contains('\\') => {
-                            assert_eq!(inside(piece.span), text);
-                        }
-                        PieceKind::Substitution(list) => check_spans(source, list),
-                        _ => {}
-                    }
+    }
+    for command in list.commands() {
+        inside(command.span);
+        for piece in command.words.iter().flat_map(|word| &word.pieces) {
+            inside(piece.span);
+            match &piece.kind {
+                PieceKind::Text(text) if !piece.quoted && !inside(piece.span).contains('\\') => {
+                    assert_eq!(inside(piece.span), text);
                 }
+                PieceKind::Substitution(list) => check_spans(source, list),
+                _ => {}
             }
         }
     }
@@ -231,7 +229,7 @@ fn check_spans(source: &str, list: &List) {
 proptest::proptest! {
     #[test]
     fn arbitrary_text_never_panics(source in "(?s).{0,80}") {
-        match parse(&source, Dialect::Lab) {
+        match parse(&source) {
             Ok(list) => check_spans(&source, &list),
             Err(error) => { error.render(&source); }
         }
@@ -239,7 +237,7 @@ proptest::proptest! {
 
     #[test]
     fn shell_metacharacters_never_panic(source in "[ab $(){}`'\"\\\\|&;<>#=?E2é\n\t-]{0,40}") {
-        match parse(&source, Dialect::Lab) {
+        match parse(&source) {
             Ok(list) => check_spans(&source, &list),
             Err(error) => { error.render(&source); }
         }
@@ -251,7 +249,7 @@ proptest::proptest! {
             "for", "i", "in", "do", "done", "while", "if", "then", "else", "elif", "fi", "{", "}", ";", "!", "\n", "|", "$((1))", "> f",
         ];
         let source: String = words.into_iter().map(|word| format!("{} ", WORDS[word])).collect();
-        match parse(&source, Dialect::Lab) {
+        match parse(&source) {
             Ok(list) => check_spans(&source, &list),
             Err(error) => { error.render(&source); }
         }
@@ -259,7 +257,7 @@ proptest::proptest! {
 
     #[test]
     fn here_documents_never_panic(source in "(cat )?<<-?'?E'?[ ;|a$(\n]{0,6}\n[aE$()`\\\\\n\t]{0,20}\nE\n?[a)\n]{0,5}") {
-        match parse(&source, Dialect::Lab) {
+        match parse(&source) {
             Ok(list) => check_spans(&source, &list),
             Err(error) => { error.render(&source); }
         }

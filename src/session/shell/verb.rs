@@ -18,9 +18,6 @@ use crate::engine::Duration;
 use crate::swarm::scheduler::Policy;
 use crate::swarm::scheduler::QueueOrder;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::session_shell_verb::*;
-pub use crate::compat::shell::parse_verb as parse;
 pub(crate) use command::{LabCommand, LinkChange};
 pub(crate) use extent::{Substitutions, extent, mask_substitutions};
 pub use help::{VerbDoc, documentation, help, table};

@@ -3,9 +3,6 @@
 //! This module handles only the text format; [`path`](crate::session::path) locates the file. The history is not part of a
 //! session or a recording.
 
-#[doc(hidden)]
-pub use crate::compat::aliases::session_history::*;
-
 /// Maximum number of entries. The oldest are dropped first.
 pub const MAX_ENTRIES: usize = 1_000;
 

@@ -81,7 +81,7 @@ struct Model {
 }
 
 /// What the student and the lesson have typed.
-fn lines(recording: &LabRecording) -> Vec<String> {
+fn lines(recording: &Recording) -> Vec<String> {
     let typed = |input: &Input| if let Input::Typed { text, .. } = input { Some(text.clone()) } else { None };
     recording.inputs.iter().filter_map(|entry| typed(&entry.input)).collect()
 }
@@ -130,7 +130,7 @@ impl Model {
         let recorded = Wanted { seed: Some(seed(lesson)), owner: Some("s1"), file: Some(file), ..plain };
         let entry = self.pick(entries.len().max(1));
         let route = ["--record", "--record --anew", "the menu", "--student", "--attempt", "play"][self.pick(6)];
-        let mut opened = match (route, LabRecording::parse(&self.disk.text(file))) {
+        let mut opened = match (route, Recording::parse(&self.disk.text(file))) {
             ("--record --anew", _) => self.store.open_attempt(&Wanted { anew: true, ..recorded }),
             ("the menu", _) => self.store.open_attempt(&plain),
             ("--student", _) => self.store.open_attempt(&Wanted { file: None, ..recorded }),
@@ -174,7 +174,7 @@ impl Model {
         let Window { lesson, timeline, presenter, autosave } = &mut self.windows[index];
         let is_work = save(autosave, timeline.present(), Some(presenter));
         if let (Some(OldRule::LastWindowWins), Some(file)) = (self.old_rule, autosave.file()) {
-            let _ = self.disk.write(file, timeline.lab_recording().to_text().as_bytes(), false);
+            let _ = self.disk.write(file, timeline.recording().to_text().as_bytes(), false);
         }
         if let (Some(OldRule::DropsBranch), Some(slot)) = (self.old_rule, &autosave.slot) {
             slot.kept.iter().for_each(|name| slot.backend.remove(name));
@@ -188,7 +188,7 @@ impl Model {
             if is_work && let Some(file) = autosave.file() {
                 self.named.insert(*lesson, file.to_owned());
             }
-            self.saved_lines.push(lines(&timeline.lab_recording()));
+            self.saved_lines.push(lines(&timeline.recording()));
         }
     }
 
@@ -262,7 +262,7 @@ impl Model {
                 self.damaged.push(text[..text.len() - lost_bytes].to_owned());
             }
             Hazard::NextLesson if self.windows[index].lesson == NEXT_LESSON => {
-                let recording = self.windows[index].timeline.lab_recording();
+                let recording = self.windows[index].timeline.recording();
                 let _ = self.store.files.as_ref().unwrap().save(file, &recording, &recording.to_text());
             }
             _ => return,
@@ -353,7 +353,7 @@ impl Model {
         }
         let contents = self.disk.files.borrow();
         for content in contents.values() {
-            let recording = || LabRecording::parse(str::from_utf8(content).unwrap());
+            let recording = || Recording::parse(str::from_utf8(content).unwrap());
             self.parsed.entry(content.clone()).or_insert_with(|| recording().as_ref().map(lines).unwrap_or_default());
         }
         let kept: Vec<_> = contents.values().map(|content| &self.parsed[content]).collect();

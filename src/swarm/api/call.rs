@@ -11,7 +11,7 @@ use serde_json::Value;
 
 /// A request to a daemon.
 #[derive(Clone, Debug)]
-pub(crate) enum ApiCall {
+pub enum ApiCall {
     /// A request that the released type can express.
     Engine(Request),
     /// Creates a container that has tmpfs options.
@@ -40,7 +40,7 @@ impl From<CreateCall> for ApiCall {
 
 /// The body of a successful response to a query, or to an operation that returns data.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum Reply {
+pub enum Reply {
     /// Docker's JSON document.
     Document(Value),
     DiskUsage(DiskUsage),
@@ -56,7 +56,7 @@ impl Reply {
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct PluginSummary {
+pub struct PluginSummary {
     pub id: String,
     pub name: String,
     pub enabled: bool,

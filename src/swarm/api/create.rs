@@ -3,7 +3,7 @@
 use super::{ContainerCreate, Labels, MountRequest};
 
 #[derive(Clone, Debug)]
-pub(crate) struct CreateCall {
+pub struct CreateCall {
     pub config: ContainerCreate,
     /// The options of `HostConfig.Tmpfs` by target. A tmpfs without options has no entry.
     pub tmpfs: Labels,

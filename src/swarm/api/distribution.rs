@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 /// What an API client's `AuthConfig` amounts to. The model accepts any password, so it never sees one.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum Credentials {
+pub enum Credentials {
     Anonymous,
     /// Without a `registry`, they apply to that of the request's image.
     Sent {
@@ -19,7 +19,7 @@ pub(crate) enum Credentials {
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum Operation {
+pub enum Operation {
     Build(Build),
     /// Source and target.
     Tag(String, String),
@@ -52,7 +52,7 @@ pub(crate) enum Operation {
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Build {
+pub struct Build {
     /// The absolute path of the build context on the daemon's host, or empty for none.
     pub context: String,
     pub dockerfile: String,
@@ -67,7 +67,7 @@ pub(crate) struct Build {
 
 /// The arguments of `docker cp`. The paths are absolute, but keep a final `/` or `/.`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct FileCopy {
+pub struct FileCopy {
     pub container: String,
     pub source: String,
     pub target: String,

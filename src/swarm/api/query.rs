@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum Query {
+pub enum Query {
     Containers {
         all: bool,
         limit: Option<usize>,
@@ -32,7 +32,7 @@ pub(crate) enum Query {
 
 /// Asks for a sample of containers' resource use. The daemon takes samples at whole seconds.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct StatsQuery {
+pub struct StatsQuery {
     /// If empty, the running containers, or with `all` every one.
     pub names: Vec<String>,
     pub all: bool,

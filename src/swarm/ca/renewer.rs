@@ -5,8 +5,6 @@
 //! certificate has expired and peers reject it.
 
 use super::certificate::{CertStatus, Certificate};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_ca_renewer::*;
 use crate::engine::{Duration, Stream, Time};
 use crate::swarm::object::Role;
 

@@ -6,8 +6,6 @@
 
 use super::root::{RootCa, RootId};
 use super::server::IssuanceState;
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_ca_rotation::*;
 use crate::engine::{Duration, Time};
 use crate::swarm::object::NodeKey;
 pub use crate::swarm::object::pki::RootRotation;

@@ -4,8 +4,6 @@ use super::authorize::{Blacklist, NODES, authorize};
 use super::certificate::Certificate;
 use super::root::RootCa;
 use super::token::token;
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_ca_server::*;
 use crate::engine::{Duration, Time};
 use crate::swarm::api::{ApiError, Code};
 pub use crate::swarm::object::pki::{IssuanceState, Signer};

@@ -483,12 +483,6 @@ impl Bridges {
         Ok(())
     }
 
-    /// Removes the unused user-defined bridges whose labels match, and returns their names.
-    #[deprecated(note = "the simulator does not use it")]
-    pub fn prune(&mut self, matches: impl Fn(&Labels) -> bool) -> Vec<String> {
-        self.prune_matching(|labels, _| matches(labels))
-    }
-
     /// Removes the unused user-defined bridges whose labels and creation time match, and returns their names.
     pub(crate) fn prune_matching(&mut self, matches: impl Fn(&Labels, Time) -> bool) -> Vec<String> {
         let leases = &self.leases;

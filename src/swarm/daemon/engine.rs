@@ -36,12 +36,10 @@ mod startup;
 pub mod volume_mounts;
 
 use super::bridge::Bridges;
-use super::image::{Catalogue, Contents, ImageBehaviour, ImageNames, canonical};
+use super::image::{Catalogue, Contents, ImageBehaviour, ImageNames};
 use super::program::Program;
 use super::provision::{ATTACHMENT_TIMEOUT, NO_ATTACHMENT, Provision};
 use super::registry::{Registry, RegistryCall};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon_engine::*;
 use crate::engine::{Duration, EventId, Seed, Time};
 use crate::net::HostId;
 use crate::swarm::agent::{Action, Outcome, gossip_pause};
@@ -507,13 +505,6 @@ impl Engine {
     /// Whether the agent is stopping the container.
     pub fn is_stopping(&self, id: ContainerId) -> bool {
         self.stopping.contains_key(&id)
-    }
-
-    /// The newest container that uses the image.
-    #[deprecated(note = "the simulator does not use it")]
-    pub fn user_of(&self, reference: &str) -> Option<&Container> {
-        let uses = |container: &&Container| canonical(&container.image) == reference;
-        self.containers.values().filter(uses).max_by_key(|container| (container.created_at, container.id))
     }
 
     /// Removes all task containers when the node leaves its swarm.

@@ -364,12 +364,6 @@ pub fn of_change(event: &Stored, at: Time) -> Option<EngineEvent> {
     Some(EngineEvent { at, subject: EventSubject::Swarm { kind, action, id, attributes } })
 }
 
-/// The events for a proposal. `old` is the store before it is applied.
-#[deprecated(note = "the simulator does not use it")]
-pub fn of_proposal(old: &State, proposal: &ProposalKind, at: Time) -> Vec<EngineEvent> {
-    store_changes(old, proposal).iter().filter_map(|event| of_change(event, at)).collect()
-}
-
 /// The changes of a proposal that `docker events` reports; `old` is the store before it.
 pub(in crate::swarm) fn store_changes(old: &State, proposal: &ProposalKind) -> Vec<Stored> {
     let ProposalKind::Changes(changes) = proposal;

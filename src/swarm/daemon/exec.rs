@@ -20,11 +20,6 @@ mod ps;
 mod stand_in;
 mod start;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon_exec::*;
-pub use crate::compat::world::condition;
-#[allow(deprecated, reason = "released path")]
-pub use crate::compat::world::exec::{Look, caller, run};
 pub use crate::swarm::requests::CommandOutput;
 use crate::swarm::requests::NOTICE;
 pub(crate) use context::ExecContext;

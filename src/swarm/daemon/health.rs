@@ -7,8 +7,6 @@
 //!
 //! Source: the engine's own rules (defaults 30 s, 30 s, 3, 0 s, 5 s); control-plane.md §2.1; recording docker-29/04.
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon_health::*;
 use crate::engine::{Duration, Time};
 use crate::swarm::api::HealthConfig;
 use std::collections::VecDeque;

@@ -3,8 +3,6 @@
 //! Source: moby `daemon/cluster/executor/container/validate.go` and `daemon/volume/mounts/linux_parser.go`.
 
 use super::tree::normalize_path;
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon_mounts::*;
 use crate::swarm::api::Mount;
 pub use crate::swarm::filesystem::HostFileSystem;
 

@@ -1,8 +1,6 @@
 //! A public view of the official Docker Hub images in the built-in catalogue.
 
 use super::image::{Contents, built_in, familiar, repository, tag};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon_official::*;
 use std::sync::{Arc, LazyLock};
 
 /// An official image.

@@ -10,8 +10,6 @@ mod prediction;
 use super::exec::programs::{self, ProgramLookup, basename};
 use super::image::{Contents, ImageBehaviour};
 use super::{exec, official};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon_program::*;
 use crate::engine::Duration;
 use crate::shell::{self, Environment};
 use crate::swarm::api::ContainerSpec;
@@ -260,16 +258,6 @@ impl Program {
     pub(super) fn handle_no_signals(&mut self, has_init: bool) {
         self.handles = if has_init { HandledSignals::Usual } else { HandledSignals::Nothing };
         self.stops = (SHORT_DELAY, None);
-    }
-
-    /// Whether `command` is a script whose end cannot be predicted. If so, it is no longer treated as the image's server.
-    #[deprecated(note = "the simulator does not use it")]
-    pub fn carried_out(&mut self, command: &[String]) -> bool {
-        let script = *self.course == PredictedRun::default() && self.missing.is_none() && exec::is_script(command);
-        if script {
-            self.apply_prediction(PredictedRun::default());
-        }
-        script
     }
 
     fn apply_prediction(&mut self, prediction: PredictedRun) {

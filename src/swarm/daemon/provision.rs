@@ -8,8 +8,6 @@
 
 mod templates;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon_provision::*;
 use crate::engine::{Duration, Seed, Time};
 use crate::swarm::api::FileTarget;
 use crate::swarm::object::{

@@ -10,7 +10,6 @@ mod distribution;
 mod failure;
 mod storage;
 
-pub use crate::compat::world::daemon::resolve;
 pub(crate) use call::{CallPurpose, CallStep, DigestLookup, RegistryCall, ResponseTime};
 pub(crate) use distribution::{HUB, NO_CREDENTIALS, Requester, domain};
 pub(crate) use failure::{ConnectError, PullFailure};

@@ -2,8 +2,6 @@
 //!
 //! Source: moby `volume/service`; cli.md §13.
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon_volumes::*;
 mod storage;
 
 pub(crate) use storage::Storage;

@@ -7,8 +7,6 @@ mod diff;
 
 pub(crate) use diff::Diff;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_filesystem_tree::*;
 use crate::engine::Time;
 use std::collections::BTreeMap;
 use std::sync::Arc;

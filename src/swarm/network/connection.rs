@@ -6,10 +6,8 @@
 //!
 //! Source: networking.md §7.
 
-use super::path::{Hop, IpvsEntry, MtuBottleneck, PacketOutcome, RequestSource, Step};
+use super::path::{IpvsEntry, MtuBottleneck, PacketOutcome, RequestSource, Step};
 use super::record::Endpoint;
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_network_connection::*;
 use crate::engine::{Duration, Time};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -192,7 +190,7 @@ pub struct Connection {
     /// Set if large response packets exceed a link's MTU.
     pub narrow: Option<MtuBottleneck>,
     /// The time and path of each packet sent.
-    pub tries: Vec<(Time, Vec<Hop>)>,
+    pub tries: Vec<Time>,
     /// The paths of `tries`, with untranslated messages.
     pub(crate) paths: Vec<Vec<Step>>,
     /// The client sends TCP keepalives, so the connection is never idle.
@@ -230,7 +228,7 @@ pub enum ConnectStep {
 impl Connection {
     /// Records the path of one packet. It becomes text only if its trace is read.
     pub(crate) fn record_attempt(&mut self, at: Time, path: Vec<Step>) {
-        self.tries.push((at, Vec::new()));
+        self.tries.push(at);
         self.paths.push(path);
     }
 

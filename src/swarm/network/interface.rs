@@ -3,7 +3,6 @@
 //! Source: networking.md §3.3, §6.
 
 use super::{BRIDGE, GATEWAY_BRIDGE};
-pub use crate::compat::world::network::interfaces;
 use crate::swarm::object::{NetworkKey, Subnet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;

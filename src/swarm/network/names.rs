@@ -6,8 +6,6 @@ use super::record::EndpointRecord;
 use super::view::NetworkView;
 use std::net::Ipv4Addr;
 
-pub use crate::compat::world::network::{lookup, resolve, reverse, why_unknown};
-
 /// The result of a DNS lookup.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {

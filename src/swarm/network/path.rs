@@ -9,11 +9,8 @@ use crate::net::HostId;
 use crate::swarm::object::{ContainerId, NetworkKey};
 use std::net::Ipv4Addr;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_network_path::*;
-pub use crate::compat::world::network::{PacketWalk, walk};
+pub use hop::DropCause;
 pub(crate) use hop::Step;
-pub use hop::{DropCause, Hop};
 
 /// Represents `::1`, the only IPv6 address in the model.
 pub const LOOPBACK_V6: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 6);

@@ -41,8 +41,6 @@ mod wave;
 #[cfg(test)]
 mod tests;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_networkdb_gossip::*;
 pub use members::{Member, MemberState};
 pub use message::{Body, MemberUpdate, MembershipState, Packet, Send, Transport};
 pub use node::Gossip;

@@ -6,8 +6,6 @@
 //!
 //! Source: networking.md §1.6, §2.1, §2.7; moby `daemon/libnetwork/agent.go`.
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_networkdb_record::*;
 use crate::net::HostId;
 use crate::swarm::object::{Attachment, ContainerId, NetworkKey, PortConfig, ServiceKey, Task};
 use std::net::Ipv4Addr;

@@ -9,8 +9,6 @@ use super::balancer::Balancer;
 use super::record::{Endpoint, EndpointRecord, Record, RecordKey, Table};
 use super::spread::Watch;
 use super::tables::Tables;
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_networkdb_view::*;
 use crate::engine::{Seed, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Network, NetworkKey, PortConfig, Protocol};

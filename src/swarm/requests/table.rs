@@ -242,7 +242,7 @@ impl RequestTable {
     }
 
     /// Traces of recently finished requests, oldest first.
-    pub(crate) fn recent_traces(&self) -> impl DoubleEndedIterator<Item = &Arc<RequestTrace>> + ExactSizeIterator {
+    pub fn recent_traces(&self) -> impl DoubleEndedIterator<Item = &Arc<RequestTrace>> + ExactSizeIterator {
         self.traces.iter().map(|trace| &trace.summary)
     }
 

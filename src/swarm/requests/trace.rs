@@ -3,11 +3,11 @@
 use super::table::{OpenRequest, RequestOrigin, RequestTable};
 use crate::engine::{Duration, Time};
 use crate::swarm::network::connection::Outcome;
-use crate::swarm::network::path::{Hop, IpvsEntry, LOOPBACK_V6, RequestSource, Step};
+use crate::swarm::network::path::{IpvsEntry, LOOPBACK_V6, RequestSource, Step};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::net::Ipv4Addr;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 /// Number of finished request traces to keep.
 const MAX_TRACES: usize = 100;
@@ -42,8 +42,8 @@ pub struct RequestTrace {
     pub to: Target,
     /// When the request started.
     pub begun: Time,
-    /// The time and path of the first packet and of each retransmission.
-    pub tries: Vec<(Time, Vec<Hop>)>,
+    /// The time of the first packet and of each retransmission.
+    pub tries: Vec<Time>,
     /// The subrequests made by the server, in order, each with its target and request ID.
     pub parts: Vec<(Arc<str>, u64)>,
     /// The load balancing decision for its connection.
@@ -59,7 +59,6 @@ pub struct RequestTrace {
 /// A trace as the table holds it. Rendering hops costs more than the request, so they stay messages until they are read.
 #[derive(Debug)]
 pub(crate) struct StoredTrace {
-    /// Its `tries` have only their times.
     pub(crate) summary: Arc<RequestTrace>,
     /// The hops of each try.
     paths: Vec<Vec<Step>>,
@@ -67,28 +66,11 @@ pub(crate) struct StoredTrace {
     load_request: Option<u64>,
     /// The shorter of the client's timeouts.
     pub(crate) timeout: Option<Duration>,
-    in_english: OnceLock<Arc<RequestTrace>>,
 }
 
 impl StoredTrace {
     pub(crate) fn new(summary: RequestTrace, paths: Vec<Vec<Step>>, load_request: Option<u64>) -> Self {
-        Self { summary: Arc::new(summary), paths, load_request, timeout: None, in_english: OnceLock::new() }
-    }
-
-    /// The whole trace, as the public API returns it.
-    pub(crate) fn in_english(&self) -> &Arc<RequestTrace> {
-        self.in_english.get_or_init(|| Arc::new(self.summary.with_hops(&self.paths)))
-    }
-}
-
-impl RequestTrace {
-    /// A copy whose tries have these paths, in English.
-    pub(crate) fn with_hops(&self, paths: &[Vec<Step>]) -> Self {
-        let mut trace = self.clone();
-        for ((_, hops), path) in trace.tries.iter_mut().zip(paths) {
-            *hops = path.iter().map(Step::in_english).collect();
-        }
-        trace
+        Self { summary: Arc::new(summary), paths, load_request, timeout: None }
     }
 }
 
@@ -117,7 +99,7 @@ impl OpenRequest {
 impl RequestTable {
     /// The trace of a recent or in-flight request. Without `number`, the last finished one that is not a subrequest.
     /// Its hops are in [`Self::paths`].
-    pub(crate) fn request_trace(&self, number: Option<u64>, now: Time) -> Option<Arc<RequestTrace>> {
+    pub fn request_trace(&self, number: Option<u64>, now: Time) -> Option<Arc<RequestTrace>> {
         let Some(number) = number else {
             return self.recent_traces().rfind(|trace| !trace.for_another).cloned();
         };
@@ -128,7 +110,7 @@ impl RequestTable {
     }
 
     /// The path of each packet of a request, in the order of [`RequestTrace::tries`].
-    pub(crate) fn paths(&self, number: u64) -> &[Vec<Step>] {
+    pub fn paths(&self, number: u64) -> &[Vec<Step>] {
         match self.open.get(&number) {
             Some(open) => &open.connection.paths,
             None => self.stored_trace(number).map_or(&[], |trace| &trace.paths),

@@ -21,8 +21,6 @@ pub use crate::swarm::invariants::LeaderChecks;
 
 use super::Env;
 use super::record::TraceEvent;
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_world_check::*;
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
 use crate::swarm::object::{Cluster, Mode, Network, Node, NodeState, Task, TaskState};
@@ -158,15 +156,6 @@ impl Env {
                 format!("{} starts {}, whose desired state is {:?}", self.name(host), task.name(), task.desired);
             self.violate("an agent starts only tasks whose desired state allows it", detail);
         }
-    }
-
-    /// Checks a committed change and records it in the trace.
-    #[deprecated(note = "the simulator does not use it")]
-    pub fn record_change(&mut self, event: &StoreEvent, reason: ChangeReason, state: &State) {
-        if let Some((invariant, detail)) = invariants::check_change(event, reason, state) {
-            self.violate(invariant, detail);
-        }
-        self.trace_change(event, reason, state, &[]);
     }
 
     /// Like [`Self::record_change`], without the checks that the leader has already made. `state` may include the rest

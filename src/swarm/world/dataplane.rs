@@ -18,7 +18,7 @@ use crate::net::{DEFAULT_MTU, EPHEMERAL, HostId, HostState};
 use crate::swarm::daemon::engine::{Container, Owner};
 use crate::swarm::daemon::image::facts::data::is_database_port;
 use crate::swarm::network::path::{
-    DropCause, Hop, IpvsEntry, LOOPBACK_V6, MtuBottleneck, PacketOutcome, RequestSource, Step,
+    DropCause, IpvsEntry, LOOPBACK_V6, MtuBottleneck, PacketOutcome, RequestSource, Step,
 };
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::network::view::NetworkView;
@@ -57,8 +57,6 @@ pub struct PacketWalk<'a> {
     /// The host-to-host legs of the path, in order.
     pub legs: [Option<(HostId, HostId)>; 2],
     /// The hops, if an explanation was requested.
-    pub hops: Option<Vec<Hop>>,
-    /// The hops with untranslated messages.
     pub(crate) steps: Option<Vec<Step>>,
 }
 
@@ -97,7 +95,6 @@ pub(crate) fn route<'a>(
         narrow: None,
         max_packet_size: DEFAULT_MTU,
         legs: [None; 2],
-        hops: None,
         steps: explain.then(Vec::new),
     };
     let outcome = match from {

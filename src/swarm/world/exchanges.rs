@@ -49,12 +49,12 @@ impl Env {
 
 impl World {
     /// Sends a client's call to the daemon on `host`.
-    pub(crate) fn call(&mut self, client: ClientId, number: u64, host: HostId, call: ApiCall) {
+    pub fn call(&mut self, client: ClientId, number: u64, host: HostId, call: ApiCall) {
         self.env.send_call(RequestId { client, number }, host, call, self.env.settings.api_latency);
     }
 
     /// Takes the pending client events. A response may have a private reply, which takes the place of its body.
-    pub(crate) fn take_client_events(&mut self) -> Vec<(ClientEvent, Option<Arc<Reply>>)> {
+    pub fn take_client_events(&mut self) -> Vec<(ClientEvent, Option<Arc<Reply>>)> {
         let replies = &mut self.env.exchanges.replies;
         let with_reply = |event: ClientEvent| match event {
             ClientEvent::Answer { client, number, .. } => (event, replies.remove(&RequestId { client, number })),

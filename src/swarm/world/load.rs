@@ -26,8 +26,6 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_world_load::*;
 pub use crate::swarm::requests::load::{Load, LoadParameters, Outage, RequestStats};
 
 /// How often a background load writes the access logs and trims its lists.

@@ -7,7 +7,7 @@ use super::record::TraceEvent;
 use super::{Disk, Env, Host, World};
 use crate::engine::Time;
 use crate::net::HostId;
-use crate::raft::{Message, Term};
+use crate::raft::Term;
 use crate::swarm::api::Request;
 use crate::swarm::ca::{Certificate, RenewCall};
 use crate::swarm::component::LeaderTimer;
@@ -17,7 +17,7 @@ use crate::swarm::logbroker::Subscriber;
 use crate::swarm::manager::context::{Audit, Context, Output, Storage, Trace};
 use crate::swarm::manager::{Input, Manager, Peer, ReplyTarget};
 use crate::swarm::object::{Id, NodeKey};
-use crate::swarm::store::{Proposal, ProposalKind};
+use crate::swarm::store::ProposalKind;
 use std::sync::Arc;
 
 const NOT_A_MEMBER: &str = "rpc error: code = FailedPrecondition desc = raft: node is not yet part of a raft cluster";
@@ -128,12 +128,6 @@ impl Host {
     /// Runs the Raft loop until it is idle or waits for the disk.
     pub fn manager_pass(&mut self, env: &mut Env) {
         self.with_manager(env, Manager::process_ready);
-    }
-
-    /// Handles a Raft message.
-    #[deprecated(note = "the simulator does not use it")]
-    pub fn manager_receive(&mut self, message: Message<Arc<Proposal>>, from: HostId, env: &mut Env) {
-        self.with_manager(env, |manager, cx| manager.receive(&message, from, cx));
     }
 
     /// Handles a peer's report that `member` has been removed from the cluster.

@@ -1,8 +1,6 @@
 //! Trace events, as structured data. Other modules render them as text.
 
 use super::fault::Fault;
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_world_record::*;
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
 use crate::swarm::api;

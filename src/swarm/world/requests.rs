@@ -38,7 +38,6 @@ use crate::swarm::requests::client::JournalEntry;
 use crate::swarm::requests::programs::Url;
 use crate::swarm::requests::table::{OpenRequest, RequestOrigin, Stage};
 use crate::swarm::requests::trace::{RequestTrace, StoredTrace, Target};
-pub(crate) use exec::step_process;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -146,7 +145,7 @@ impl World {
             from,
             to: Target::Name(name.into()),
             begun: now,
-            tries: vec![(now, Vec::new())],
+            tries: vec![now],
             parts: Vec::new(),
             entry: None,
             for_another: is_subrequest,

@@ -37,7 +37,6 @@ const LAYERS: &[(&str, i32)] = &[
     ("drill", 6),
     ("store", 6),
     ("tui", 6),
-    ("compat", 7),
     ("args", 7),
     ("browser", 7),
     ("command", 7),
@@ -144,20 +143,6 @@ fn every_file_has_a_module_comment() {
     assert_no_violations("every file begins with a `//!` comment", violations);
 }
 
-/// These calls would drop the scenario and the sides that a `LabRecording` holds beside its `Recording`.
-#[test]
-fn the_front_ends_open_and_save_whole_labs() {
-    let calls = crate::support::compiled(r"\b(Recording::parse|(Timeline|Session)::replay)\(|\.recording\(\)\.to_text");
-    let mut violations = Vec::new();
-    for source in sources().iter().filter(|source| !source.is_test()) {
-        if ["browser", "command", "store", "tui"].contains(&source.module()) {
-            let lines = source.code().filter(|(_, line)| calls.is_match(line));
-            violations.extend(lines.map(|(number, _)| format!("src/{}:{number}", source.path)));
-        }
-    }
-    assert_no_violations("use the methods of `LabRecording`", violations);
-}
-
 #[test]
 fn source_files_stay_within_the_line_limit() {
     let mut violations: Vec<String> = Vec::new();
@@ -244,7 +229,7 @@ fn modules_depend_only_on_lower_layers() {
                 let Some(&used_layer) = layers.get(used.as_str()) else { continue };
                 let same = used == module;
                 let allowed = ALLOWED.contains(&(module.as_str(), used.as_str()));
-                if !same && !allowed && used != "compat" && used_layer >= layer {
+                if !same && !allowed && used_layer >= layer {
                     violations.push(format!("src/{}:{number}: {module} uses {used}", source.path));
                 }
                 if module == "raft" && !same {
@@ -403,38 +388,6 @@ fn the_scanner_skips_comments_strings_and_test_modules() {
     };
     assert_eq!(source.module(), "engine");
     assert_eq!(source.code().filter(|(_, line)| line.contains("std::")).count(), 1);
-}
-
-/// Files that build or accept a released type at a public entry point, or that have a `compat` module of their own.
-const COMPAT_ENTRY_POINTS: &[&str] = &["net.rs", "scenario.rs", "scenario/check.rs", "session.rs"];
-
-#[test]
-fn compat_is_used_only_by_re_exports_and_entry_points() {
-    let mut violations = Vec::new();
-    for source in sources().iter().filter(|source| !source.path.contains("compat") && !source.is_test()) {
-        let lines: Vec<_> = source.code().collect();
-        let is_re_export = |index: usize| lines.get(index).is_some_and(|(_, line)| line.trim().starts_with("pub use "));
-        for (index, (number, line)) in lines.iter().enumerate() {
-            let is_entry_point = COMPAT_ENTRY_POINTS.contains(&source.path.as_str());
-            let uses_compat = line.contains("compat::") && !is_re_export(index) && !is_entry_point;
-            if uses_compat || (line.contains("allow(deprecated") && !is_re_export(index + 1)) {
-                violations.push(format!("src/{}:{number}: {}", source.path, line.trim()));
-            }
-        }
-    }
-    assert_no_violations("only re-exports and public entry points use compat or deprecated items", violations);
-}
-
-#[test]
-fn old_names_come_from_compat() {
-    let hidden_renaming = crate::support::compiled(r"#\[doc\(hidden\)\]\s*pub use [^;]*\sas\s");
-    let mut violations = Vec::new();
-    for source in sources().iter().filter(|source| source.module() != "compat") {
-        if hidden_renaming.is_match(&source.text) {
-            violations.push(format!("src/{}", source.path));
-        }
-    }
-    assert_no_violations("the old name of a renamed item belongs in src/compat/aliases.rs", violations);
 }
 
 #[test]

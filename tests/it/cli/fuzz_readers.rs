@@ -5,7 +5,7 @@
 use crate::support::{cases, root};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use swarmlab::Lab;
-use swarmlab::docker::{Client, Effect, Environment, Input};
+use swarmlab::docker::{Action, Client, Environment, Input};
 use swarmlab::engine::{Duration, Seed, Stream};
 use swarmlab::net::HostId;
 use swarmlab::session::{Input as Recorded, Recording, Session};
@@ -83,22 +83,28 @@ fn fuzz(name: &'static str, default_cases: u32, corpus: &[Vec<u8>], syntax: &str
 fn docker(lab: &Lab, args: &[&str], file: &[u8]) -> bool {
     let args: Vec<String> = args.iter().map(|word| (*word).to_owned()).collect();
     let mut world = lab.session().world().clone();
-    let (mut client, mut effects) = Client::start(&args, Environment::default(), 0);
+    let (mut client, mut actions) = Client::spawn(&args, None, Environment::default(), 0);
     loop {
-        let input = match effects.pop() {
-            Some(Effect::ReadFile { path }) => {
-                Input::File { content: Ok(if path == "-" { file } else { b"A=1\n" }.into()), path }
+        actions = match actions.pop() {
+            Some(Action::ReadFile { path }) => {
+                let content = Ok(if path == "-" { file } else { b"A=1\n" }.into());
+                client.handle(Input::File { path, content }, world.now().nanos())
             }
-            Some(Effect::Request { request, body }) => {
-                world.request(ClientId(0), request, HostId(0), body);
+            Some(Action::Call { request, call }) => {
+                world.call(ClientId(0), request, HostId(0), call);
                 world.run_until(world.now() + Duration::from_secs(30));
-                let Some(ClientEvent::Answer { answer, .. }) = world.take_told().pop() else { return false };
-                Input::Answer { request, answer: (*answer).clone() }
+                let now = world.now().nanos();
+                match world.take_client_events().pop() {
+                    Some((_, Some(reply))) => client.handle_reply(request, reply, now),
+                    Some((ClientEvent::Answer { answer, .. }, None)) => {
+                        client.handle(Input::Answer { request, answer: (*answer).clone() }, now)
+                    }
+                    _ => return false,
+                }
             }
-            Some(Effect::Exit(0)) => break,
+            Some(Action::Exit(0)) => break,
             _ => return false,
         };
-        effects = client.step(input, world.now().nanos());
     }
     if args[1] == "deploy" {
         let end = world.now() + Duration::from_secs(8);
@@ -168,7 +174,7 @@ fn recordings() {
                 Recorded::Typed { terminal, text } => _ = session.type_lines(*terminal, text),
                 Recorded::Interrupt { terminal } => session.interrupt(*terminal),
                 Recorded::Put { path, content } => session.put_file(path, content),
-                Recorded::HandIn { terminal, content } => session.hand_in(*terminal, content.clone()),
+                Recorded::HandIn { terminal, content } => session.supply_input(*terminal, content.clone()),
             }
         }
         advance(&mut session, recording.end.at);

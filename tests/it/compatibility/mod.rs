@@ -1,5 +1,3 @@
-//! The promises of docs/compatibility.md: released files, flags and Rust paths keep working.
+//! The promise of docs/compatibility.md: what a release has stored keeps opening.
 
-mod client_by_hand;
-mod released_api;
 mod stored_files;

@@ -74,7 +74,7 @@ impl Student {
     /// Types a line and returns the response.
     fn say(&mut self, line: &str) -> String {
         let Self { timeline, presenter, .. } = self;
-        if let InputResult::Told(response) = presenter.hear(timeline, line) {
+        if let InputResult::Told(response) = presenter.handle_line(timeline, line) {
             return response;
         }
         let terminal = presenter.guide.learner;

@@ -160,14 +160,6 @@ fn enter_after_the_summary_requests_the_next_lesson() {
 }
 
 #[test]
-#[allow(deprecated)]
-fn the_public_phrase_table_keeps_its_placeholders() {
-    use swarmlab::lesson::phrases;
-    assert_eq!(phrases(Language::En).step, "Step {} of {}");
-    assert!(phrases(Language::Ru).kept.contains("`swarmlab learn {}`"));
-}
-
-#[test]
 fn a_violated_rule_is_reported_before_the_next_command() {
     let text = draft::skeleton("short") + "never = 'ran(\"docker service ls\")'\n";
     let (mut timeline, guide) =

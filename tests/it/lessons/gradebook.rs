@@ -19,7 +19,7 @@ fn student_at(course: &Course, student: &str, lines: usize) -> (Timeline, Lesson
 /// The letter and text of each option on screen.
 fn options(presenter: &mut LessonPresenter, timeline: &Timeline) -> Vec<(String, String)> {
     let option = crate::support::compiled(r"(?m)^  ([a-f])  (.*)$");
-    option.captures_iter(&presenter.standing(timeline)).map(|found| (found[1].into(), found[2].into())).collect()
+    option.captures_iter(&presenter.render_step(timeline)).map(|found| (found[1].into(), found[2].into())).collect()
 }
 
 #[test]

@@ -88,7 +88,7 @@ fn open_lesson(course: &Course, language: Language, seed: Option<u64>) -> (Timel
 
 /// Enters a line in plain mode and returns the lesson's response.
 fn enter(timeline: &mut Timeline, presenter: &mut LessonPresenter, line: &str) -> String {
-    if let InputResult::Told(output) = presenter.hear(timeline, line) {
+    if let InputResult::Told(output) = presenter.handle_line(timeline, line) {
         return output;
     }
     let learner = presenter.guide.learner;
@@ -155,7 +155,7 @@ fn again_and_undo_restart_a_step() {
     for line in &FIRST_STEPS[..8] {
         enter(&mut timeline, &mut presenter, line);
     }
-    assert_eq!((presenter.guide.flow.place(), presenter.guide.flow.phase()), (Some(1), Phase::Works));
+    assert_eq!((presenter.guide.flow.step_index(), presenter.guide.flow.phase()), (Some(1), Phase::Works));
     enter(&mut timeline, &mut presenter, "hint");
     enter(&mut timeline, &mut presenter, "docker service rm web");
     enter(&mut timeline, &mut presenter, "wait 5m; docker service ls");

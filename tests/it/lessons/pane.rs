@@ -83,7 +83,7 @@ impl Window {
     fn subject(&self) -> String {
         let (presenter, timeline) = (self.presenter(), self.lab.timeline());
         let flow = &presenter.guide.flow;
-        let state = presenter.clone().standing(timeline);
+        let state = presenter.clone().render_step(timeline);
         let text = match (flow.phase(), flow.step()) {
             (Phase::Works, Some(step)) => presenter.guide.text(timeline, &presenter.words().steps[&step.id].text),
             (Phase::Asks(index), Some(step)) if state.contains("  a  ") => {

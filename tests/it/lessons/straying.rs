@@ -50,7 +50,7 @@ impl Student {
             self.presenter.guide.answer(&mut self.timeline, expected, 3);
         }
         self.presenter.guide.release(&mut self.timeline);
-        self.presenter.standing(&self.timeline)
+        self.presenter.render_step(&self.timeline)
     }
 
     /// Types the solution and waits for the step to complete. Returns its result.
@@ -64,7 +64,7 @@ impl Student {
             self.presenter.guide.work(&mut self.timeline, until);
         }
         assert_eq!(self.phase(), Phase::Done, "{}", self.enter("goal"));
-        self.presenter.standing(&self.timeline)
+        self.presenter.render_step(&self.timeline)
     }
 
     pub fn enter(&mut self, line: &str) -> String {

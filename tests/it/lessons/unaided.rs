@@ -27,7 +27,7 @@ impl Student {
 
     fn screen_after(&mut self, line: &str) -> String {
         let Self { timeline, presenter } = self;
-        if let InputResult::Told(output) = presenter.hear(timeline, line) {
+        if let InputResult::Told(output) = presenter.handle_line(timeline, line) {
             return output;
         }
         let learner = presenter.guide.learner;

@@ -1,5 +1,4 @@
 //! The failed request that `load` names can be traced, however many requests follow it.
-#![allow(deprecated, reason = "only the released names give access to traces")]
 
 use super::{load, run};
 use crate::support::sample;
@@ -14,8 +13,9 @@ docker service create -q --name proxy --network net --constraint node.role==mana
 
 /// The number of traces of a request and its subrequests, each of which must have its hops.
 fn count_traces(world: &World, number: u64) -> usize {
-    let trace = world.env.asking.story(Some(number), world.now()).unwrap_or_else(|| panic!("no trace of {number}"));
-    assert!(!trace.tries[0].1[0].what.is_empty());
+    let trace =
+        world.env.asking.request_trace(Some(number), world.now()).unwrap_or_else(|| panic!("no trace of {number}"));
+    assert!(!world.env.asking.paths(number)[0][0].description.to_string().is_empty());
     1 + trace.parts.iter().map(|(_, part)| count_traces(world, *part)).sum::<usize>()
 }
 
@@ -42,7 +42,13 @@ fn a_named_failure_outlasts_later_requests() {
         let named = lab.session().world().env.asking.loads().next().unwrap().last_failed().expect(fault);
         load(&mut lab, "http://m1/ rate=60/s for=1s");
         let world = lab.session().world();
-        assert!(world.env.asking.stories().all(|trace| trace.number != named && !trace.tries[0].1.is_empty()));
+        assert!(
+            world
+                .env
+                .asking
+                .recent_traces()
+                .all(|trace| trace.number != named && !world.env.asking.paths(trace.number)[0].is_empty())
+        );
         assert_eq!(count_traces(world, named), traces, "{fault}");
         run(&mut lab, &format!("why request {named}"));
     }

@@ -69,7 +69,7 @@ fn prepare_world(managers: usize, include_w3: bool) -> World {
 fn run_until(world: &mut World, until: Time) {
     while !world.run_until(until) {
         assert_eq!(world.violation(), None);
-        world.take_told();
+        world.take_client_events();
     }
 }
 

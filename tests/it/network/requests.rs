@@ -325,7 +325,7 @@ fn an_idle_connection_expires_after_15_minutes() {
         let next_outcome = |world: &mut swarmlab::swarm::world::World| loop {
             let next = world.now() + seconds(2_000);
             world.run_until(next);
-            if let Some(ClientEvent::Heard { outcome, .. }) = world.take_told().pop() {
+            if let Some((ClientEvent::Heard { outcome, .. }, _)) = world.take_client_events().pop() {
                 break outcome;
             }
         };
@@ -334,7 +334,7 @@ fn an_idle_connection_expires_after_15_minutes() {
         for _ in 0..2 {
             let next = world.now() + Duration::from_minutes(minutes);
             while !world.run_until(next) {
-                world.take_told();
+                world.take_client_events();
             }
             last = world.ask_again(last, None, RequestOrigin::Client(client)).expect("the connection is open");
             outcome = next_outcome(&mut world);

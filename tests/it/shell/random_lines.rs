@@ -13,8 +13,9 @@ use std::sync::LazyLock;
 use swarmlab::docker::{complete, usage_error};
 use swarmlab::engine::Duration;
 use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::shell::{Command, Dialect, List, PieceKind, verb};
+use swarmlab::session::shell::{parse_script, verb};
 use swarmlab::session::{EnterOutcome, Session, Stop, TerminalId, Timeline};
+use swarmlab::shell::syntax::{Kind, List};
 use swarmlab::swarm::world::WorldConfig;
 
 /// The wall-clock limit per line, generous enough for a debug build on a busy machine.
@@ -523,8 +524,8 @@ fn enter(lab: &mut Timeline, terminal: TerminalId, line: &str) -> LineResult {
         let stop = lab.run_terminal(terminal, until);
         printed.extend(lab.take_output(terminal).into_iter().map(|chunk| chunk.text));
         lab.take_saves();
-        for want in lab.present().wants() {
-            lab.hand_in(want.terminal, Err("nobody has it".into()));
+        for want in lab.present().file_requests() {
+            lab.supply_input(want.terminal, Err("nobody has it".into()));
         }
         let events = lab.present().position() - start;
         assert!(events < MAX_EVENTS, "{line:?} caused {events} events");
@@ -546,27 +547,19 @@ fn enter(lab: &mut Timeline, terminal: TerminalId, line: &str) -> LineResult {
 /// status does not come from a container.
 fn must_print_on_failure(list: &List) -> bool {
     let [chain] = list.items.as_slice() else { return false };
-    let ([command], []) = (chain.first.commands.as_slice(), chain.rest.as_slice()) else { return false };
-    let Command::Simple(simple) = command else { return true };
-    let words: Vec<&str> = simple
-        .words
-        .iter()
-        .map(|word| match word.pieces.as_slice() {
-            [piece] => match &piece.kind {
-                PieceKind::Text(text) => text.as_str(),
-                _ => "",
-            },
-            _ => "",
-        })
-        .collect();
+    let [pipeline] = chain.pipelines.as_slice() else { return false };
+    let [command] = pipeline.commands.as_slice() else { return false };
+    if command.kind == Kind::Raw || command.is_compound() {
+        return true;
+    }
+    let words: Vec<&str> = command.literal_words().into_iter().map(Option::unwrap_or_default).collect();
     let runs_container = words.iter().any(|word| matches!(*word, "run" | "exec" | "start" | "attach"));
-    words.first() == Some(&"docker") && simple.redirects.is_empty() && !runs_container
+    words.first() == Some(&"docker") && command.redirects.is_empty() && !runs_container
 }
 
 #[allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "detecting a hang needs the real clock")]
 fn check(lab: &mut Timeline, terminal: TerminalId, line: &str) -> bool {
-    #[allow(deprecated, reason = "the released tree must accept any line too")]
-    let must_print = swarmlab::session::shell::parse(line, Dialect::Lab).is_ok_and(|list| must_print_on_failure(&list));
+    let must_print = parse_script(line).is_ok_and(|list| must_print_on_failure(&list));
     let start = std::time::Instant::now();
     let result = enter(lab, terminal, line);
     let took = start.elapsed();

@@ -3,6 +3,7 @@
 mod admin;
 mod compose;
 mod files;
+mod filters;
 mod jq;
 mod start_up;
 mod walkthroughs;

@@ -74,7 +74,7 @@ impl TestCluster {
                 Stop::Idle => break,
                 Stop::Reached => return None,
                 // A command that reads from the terminal gets no input.
-                Stop::Wants => self.session.refuse_wants("no input"),
+                Stop::Wants => self.session.refuse_file_requests("no input"),
                 stop => panic!("{stop:?}"),
             }
         }
@@ -97,7 +97,7 @@ impl TestCluster {
         let terminal = self.terminal(host);
         let until = self.session.world().now() + Duration::from_secs(60);
         assert_eq!(self.session.run_terminal(terminal, until), Stop::Wants, "expected a prompt for input");
-        self.session.hand_in(terminal, Ok(format!("{line}\n").into_bytes().into()));
+        self.session.supply_input(terminal, Ok(format!("{line}\n").into_bytes().into()));
     }
 
     /// Presses Ctrl-C on a host and discards the pending output.

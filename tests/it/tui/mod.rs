@@ -30,6 +30,7 @@ use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
+use std::ops::ControlFlow;
 use swarmlab::engine::{Duration, Time};
 use swarmlab::observe::Service;
 use swarmlab::scenario::run::{Options, built_in_images, run};
@@ -41,7 +42,7 @@ use swarmlab::tui::history::{self, EventHistory};
 use swarmlab::tui::keymap;
 use swarmlab::tui::snapshot::ClusterSnapshot;
 use swarmlab::tui::view::VIEWS;
-use swarmlab::tui::{Choice, Chosen, Lab, MenuEntries, Welcome, export};
+use swarmlab::tui::{Choice, Lab, MenuEntries, MenuItem, Welcome, export};
 
 const SIZES: [(u16, u16); 4] = [(80, 24), (120, 40), (60, 18), (40, 12)];
 
@@ -220,7 +221,7 @@ fn the_timeline_agrees_with_the_cluster_snapshot() {
         let session = run(&scenario(name), &Options::default()).session;
         let (world, snapshot) = (session.world(), ClusterSnapshot::of(&session));
         let mut history = EventHistory::default();
-        history.go_on(world, None);
+        history.update(world, None);
         let leader = history::at(&history.reigns, world.now()).cloned().flatten();
         assert_eq!(leader.as_deref().unwrap_or_default(), &*snapshot.raft.leader, "{name}");
         if let Some(services) = &snapshot.services {
@@ -293,7 +294,6 @@ fn every_popup_at_every_size() {
     assert!(text.contains("│kill m2 daemon"), "the command is entered but not run: {text}");
 }
 
-#[allow(deprecated, reason = "`key` wraps `press`, so this tests both")]
 #[test]
 fn the_start_menu_at_every_size() {
     let entries = MenuEntries {
@@ -305,18 +305,18 @@ fn the_start_menu_at_every_size() {
     let mut menu = Welcome::new(&Config::default(), entries);
     let area = |(width, height): (u16, u16)| Rect { x: 0, y: 0, width, height };
     let down = keymap::key("down").expect("valid input");
-    assert_eq!(menu.key(&down, area(SIZES[0])), Chosen::Waits);
+    assert_eq!(menu.press(&down, area(SIZES[0])), ControlFlow::Continue(()));
     for size in SIZES {
         let mut buffer = Buffer::empty(area(size));
         menu.draw(&mut buffer);
         snapshot(&format!("welcome_{}x{}", size.0, size.1), &text_and_styles(&buffer));
     }
     for _ in 0..2 {
-        menu.key(&down, area(SIZES[3]));
+        let _ = menu.press(&down, area(SIZES[3]));
     }
     let enter = keymap::key("enter").expect("valid input");
-    assert_eq!(menu.key(&enter, area(SIZES[3])), Chosen::Waits);
-    assert_eq!(menu.key(&enter, area(SIZES[3])), Chosen::Opens(Choice::Lesson(1)));
+    assert_eq!(menu.press(&enter, area(SIZES[3])), ControlFlow::Continue(()));
+    assert_eq!(menu.press(&enter, area(SIZES[3])), ControlFlow::Break(Some(MenuItem::Open(Choice::Lesson(1)))));
 }
 
 #[test]

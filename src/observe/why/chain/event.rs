@@ -1,10 +1,5 @@
 //! The causes and effects of a single event, for the time-travel views.
 
-#[allow(deprecated)]
-pub use crate::compat::english::{Step, way_back};
-
-#[doc(hidden)]
-pub use crate::compat::aliases::observe_why_event::*;
 use crate::engine::{EventId, Time};
 use crate::i18n::Text;
 use crate::observe::why::base::history::History;

@@ -31,7 +31,7 @@ fn lines(world: &World, request: &RequestTrace, depth: usize) -> Vec<Line> {
     let mut out = vec![Line::Heading(t!(why_request, number, from, to = to.to_string(), time = begun, result))];
     let paths = world.env.requests().paths(*number);
     let mut previous = None;
-    for ((at, _), path) in tries.iter().zip(paths) {
+    for (at, path) in tries.iter().zip(paths) {
         let attempt = match (at == begun, to) {
             (true, Target::Name(_)) => t!(why_attempt_dns),
             (true, _) => t!(why_attempt_first),
@@ -46,7 +46,7 @@ fn lines(world: &World, request: &RequestTrace, depth: usize) -> Vec<Line> {
         }
     }
     let last_cause = paths.last().and_then(|path| path.iter().rev().find_map(|step| step.cause));
-    let drop_cause = tries.last().map(|(at, _)| *at).zip(last_cause);
+    let drop_cause = tries.last().copied().zip(last_cause);
     let cause = match (to, drop_cause) {
         (Target::Name(name), _) => unresolved_name_explanation(world, name, *begun),
         (_, Some((at, drop_cause))) => failure_explanation(world, drop_cause, at),

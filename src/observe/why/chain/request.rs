@@ -1,8 +1,5 @@
 //! Traces a failed request to the command or fault behind it.
 
-#[allow(deprecated)]
-pub use crate::compat::english::{nameless, origin};
-
 use super::faults::FaultTarget;
 use crate::engine::Time;
 use crate::i18n::t;

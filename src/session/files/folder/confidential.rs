@@ -7,7 +7,7 @@ use super::{IGNORE_FILE, IgnoreRules, Manifest, descent, name_list, printable, s
 use crate::docker::compose::{self, Variables};
 use crate::i18n::{Text, t};
 use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
-use crate::session::{Directive, EditRequest, Entry, Input, LabRecording, Marker, TerminalId};
+use crate::session::{Directive, EditRequest, Entry, Input, Marker, Recording, TerminalId};
 use crate::swarm::filesystem::tree::{dir_prefix, normalize_path};
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -65,7 +65,7 @@ type Imported<'a> = (String, &'a [u8]);
 /// Manifests, each with its folder.
 type Manifests = Vec<(String, Manifest)>;
 
-impl LabRecording {
+impl Recording {
     /// The files that were imported or saved in the editor, even if they were removed later. A lesson's own do not count.
     /// Also returns the withheld files of each imported folder.
     fn imports(&self) -> (Vec<Imported<'_>>, Manifests) {
@@ -132,8 +132,8 @@ pub(crate) struct Scanner {
 }
 
 impl Scanner {
-    /// See [`LabRecording::confidential_files`].
-    pub(crate) fn confidential_files(&mut self, recording: &LabRecording) -> &[String] {
+    /// See [`Recording::confidential_files`].
+    pub(crate) fn confidential_files(&mut self, recording: &Recording) -> &[String] {
         let imports = recording.inputs.iter().filter(|it| matches!(it.input, Input::Put { .. } | Input::HandIn { .. }));
         let traces = recording.embedded_traces();
         if imports.clone().ne(&self.imports) || traces != self.traces {

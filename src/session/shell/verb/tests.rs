@@ -1,20 +1,23 @@
 //! Tests of verb parsing and its error messages.
 
-#![allow(deprecated, reason = "the released tree is tested too")]
-
 use super::*;
-use crate::session::shell::{Dialect, ShellError, parse as parse_line};
+use crate::session::shell::{ShellError, lab_command, parse_script};
+use crate::shell::Grammar;
+use crate::shell::syntax::Kind;
 
 fn read(line: &str) -> Verb {
-    parse(line).unwrap_or_else(|error| panic!("{}", error.render(line)))
+    match parse_with_one_name(line).unwrap_or_else(|error| panic!("{}", ShellError::from(error).render(line))) {
+        LabCommand::Verb(verb) | LabCommand::Request(verb, _) | LabCommand::Image(verb, _) => verb,
+        other => panic!("{line}: {other:?}"),
+    }
 }
 
 #[test]
 fn every_example_of_the_table_parses() {
     for doc in table() {
-        let list =
-            parse_line(doc.example, Dialect::Lab).unwrap_or_else(|error| panic!("{}", error.render(doc.example)));
-        assert!(matches!(list.items[0].first.commands[0], crate::session::shell::Command::Verb(_)), "{}", doc.name);
+        let list = parse_script(doc.example).map_err(ShellError::from);
+        let list = list.unwrap_or_else(|error| panic!("{}", error.render(doc.example)));
+        assert!(lab_command(list.commands()[0]).is_some(), "{}", doc.name);
         assert!(help(Some(doc.name)).is_ok_and(|text| text.contains(doc.example)));
     }
     assert_eq!(help(Some("partiton")), Err("unknown lab command `partiton`; did you mean `partition`?".into()));
@@ -23,8 +26,11 @@ fn every_example_of_the_table_parses() {
 #[test]
 fn parses_documented_forms() {
     let name = |name: &str| name.to_string();
-    assert_eq!(read("ssh w1"), Verb::On { host: name("w1") });
-    assert_eq!(read("docker-machine ssh w1"), Verb::On { host: name("w1") });
+    assert_eq!(read("on w1"), Verb::On { host: name("w1") });
+    for line in ["ssh w1", "docker-machine ssh w1"] {
+        let command = parse_with_one_name(line);
+        assert!(matches!(command, Ok(LabCommand::Ssh(host) | LabCommand::Verb(Verb::On { host })) if host == "w1"));
+    }
     assert_eq!(read("wait 1m30s"), Verb::Wait(Duration::from_secs(90)));
     let Verb::WaitUntil { condition, at, limit } = read("wait until raft.leader != \"\" for up to 2m") else {
         panic!()
@@ -155,7 +161,7 @@ fn errors_show_the_expected_form() {
         "hosts > file",
         "docker-machine ssh",
     ] {
-        let error: ShellError = parse_line(line, Dialect::Lab).expect_err(line);
+        let error = ShellError::from(parse_script(line).expect_err(line));
         rendered += &error.render(line);
     }
     crate::observe::tests::settings().bind(|| insta::assert_snapshot!("shell_wrong_verbs", rendered));
@@ -163,29 +169,29 @@ fn errors_show_the_expected_form() {
 
 #[test]
 fn verbs_take_the_line_raw_up_to_a_semicolon() {
-    let list = parse_line("wait until a && b || c; kill w1 # now\nnote don't; hosts", Dialect::Lab).unwrap();
+    let list = parse_script("wait until a && b || c; kill w1 # now\nnote don't; hosts").unwrap();
     assert_eq!(list.items.len(), 4);
-    let list = parse_line("docker ps && cut m1 -> m2", Dialect::Lab).unwrap();
-    assert_eq!(list.items[0].rest.len(), 1);
-    let list = parse_line("cut -d: -f1 x | cut -c1", Dialect::Lab).unwrap();
-    assert_eq!(list.items[0].first.commands.len(), 2);
-    let list = parse_line("kill 1", Dialect::Container).unwrap();
-    assert!(matches!(list.items[0].first.commands[0], crate::session::shell::Command::Simple(_)));
+    let list = parse_script("docker ps && cut m1 -> m2").unwrap();
+    assert_eq!(list.items[0].pipelines.len(), 2);
+    let list = parse_script("cut -d: -f1 x | cut -c1").unwrap();
+    assert_eq!(list.items[0].pipelines[0].commands.len(), 2);
+    let list = crate::shell::parse("kill 1", Grammar::default()).unwrap();
+    assert_eq!(list.commands()[0].kind, Kind::Simple);
     let line = "docker ps; wait until raft.quorum";
-    let list = parse_line(line, Dialect::Lab).unwrap();
-    let crate::session::shell::Command::Verb(command) = &list.items[1].first.commands[0] else { panic!() };
-    let Verb::WaitUntil { at, .. } = &command.verb else { panic!() };
-    assert_eq!(&line[at.start..at.end], "raft.quorum");
+    let list = parse_script(line).unwrap();
+    let command = list.commands()[1];
+    let Some(LabCommand::Verb(Verb::WaitUntil { at, .. })) = lab_command(command) else { panic!() };
+    assert_eq!(&line[command.span.start..][at.start..at.end], "raft.quorum");
 }
 
 proptest::proptest! {
     #[test]
     fn no_line_panics(line in "(?s).{0,60}") {
-        let _ = parse(&line);
+        let _ = parse_command(&line);
     }
 
     #[test]
     fn no_arguments_panic(which in 0..table().len(), rest in "[ a-z0-9|=>'\"%/:+.-]{0,30}") {
-        let _ = parse_line(&format!("{} {rest}", table()[which].name), Dialect::Lab);
+        let _ = parse_script(&format!("{} {rest}", table()[which].name));
     }
 }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 /// The disk usage of one host.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
-pub(crate) struct DiskUsage {
+pub struct DiskUsage {
     pub image_usage: Usage,
     pub container_usage: Usage,
     pub volume_usage: Usage,
@@ -17,7 +17,7 @@ pub(crate) struct DiskUsage {
 /// The disk usage of one kind of object, in bytes.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
-pub(crate) struct Usage {
+pub struct Usage {
     pub active_count: usize,
     pub total_count: usize,
     pub reclaimable: i64,
@@ -38,7 +38,7 @@ impl FromIterator<(i64, bool)> for Usage {
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
-pub(crate) struct VolumeUsage {
+pub struct VolumeUsage {
     pub name: String,
     /// The number of containers that mount the volume.
     pub ref_count: usize,
@@ -47,13 +47,13 @@ pub(crate) struct VolumeUsage {
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase")]
-pub(crate) struct ImagePruneReport {
+pub struct ImagePruneReport {
     pub images_deleted: Vec<ImageDeletion>,
     pub space_reclaimed: i64,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) enum ImageDeletion {
+pub enum ImageDeletion {
     /// A name was removed.
     Untagged(String),
     /// The image with this ID was removed.

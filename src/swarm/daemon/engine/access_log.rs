@@ -6,8 +6,6 @@
 
 use super::filesystem::is_within;
 use super::{Container, Engine, EngineOutbox, EngineTimer};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon_engine_access_log::*;
 use crate::engine::Time;
 use crate::swarm::api::time::date;
 use crate::swarm::daemon::image::{familiar, repository};

@@ -4,8 +4,6 @@
 //! Source: moby `container/container_unix.go`, `volume/local`; overlayfs.
 
 use super::{Container, Engine, EngineContext};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_daemon_engine_filesystem::*;
 use crate::engine::Time;
 use crate::swarm::api::MountRequest;
 use crate::swarm::daemon::mounts::HostFileSystem;

@@ -35,7 +35,6 @@ pub(crate) struct FileChanges {
     pub layer: Tree,
     /// The host's files, if they have changed.
     pub disk: Option<HostFileSystem>,
-    pub changes: Vec<Change>,
 }
 
 /// The files that a command sees. Errors are `strerror` texts.
@@ -43,7 +42,6 @@ pub(super) struct Files<'a> {
     pub cx: ExecContext<'a>,
     layer: Tree,
     disk: HostFileSystem,
-    changes: Vec<Change>,
     /// Whether the layer and the disk have changed.
     changed: (bool, bool),
     /// The bytes that the host's containers store, counted at the first write.
@@ -53,7 +51,7 @@ pub(super) struct Files<'a> {
 impl<'a> Files<'a> {
     pub fn of(cx: ExecContext<'a>) -> Self {
         let (layer, disk) = (cx.container.layer.clone(), cx.engine.paths.clone());
-        Self { cx, layer, disk, changes: Vec::new(), changed: (false, false), used: None }
+        Self { cx, layer, disk, changed: (false, false), used: None }
     }
 
     pub fn is_changed(&self) -> bool {
@@ -61,11 +59,7 @@ impl<'a> Files<'a> {
     }
 
     pub fn written(self) -> Option<FileChanges> {
-        self.is_changed().then(|| FileChanges {
-            layer: self.layer,
-            disk: self.changed.1.then_some(self.disk),
-            changes: self.changes,
-        })
+        self.is_changed().then(|| FileChanges { layer: self.layer, disk: self.changed.1.then_some(self.disk) })
     }
 
     pub fn for_proxy(&self) -> ProxyFiles<'_> {
@@ -228,7 +222,6 @@ impl<'a> Files<'a> {
             Some(host_path) => self.disk.apply(&change.moved(host_path), at),
             None => apply_to_layer(&mut self.layer, &change, at),
         }
-        self.changes.push(change);
         Ok(())
     }
 
@@ -266,7 +259,6 @@ impl<'a> Files<'a> {
             if append && content.is_empty() { old.content.clone() } else { [existing, content].concat().into() };
         self.put(path, File { content: new_content, at, ..old })?;
         self.used = Some(used);
-        self.changes.push(Change::Write { path: path.to_owned(), content: content.into(), append });
         Ok(())
     }
 

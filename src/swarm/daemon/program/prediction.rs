@@ -152,12 +152,6 @@ impl PredictedRun {
     pub fn next_change(&self, since: Option<Duration>) -> Option<Duration> {
         self.changes(since, since.unwrap_or_default() + HORIZON).first().map(|(after, _)| *after)
     }
-
-    /// The lines written when a signal terminates it.
-    #[deprecated(note = "the simulator does not use it")]
-    pub fn last_words(&self) -> &[Arc<str>] {
-        &self.exit_output
-    }
 }
 
 /// Whether a script starts no other program, and does not sleep, once the program `pid` has succeeded.

@@ -5,11 +5,11 @@ use crate::i18n::Text;
 use crate::net::HostId;
 use crate::swarm::object::Id;
 
-/// A [`Hop`] with untranslated messages.
+/// One hop of a packet's path.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Step {
+pub struct Step {
     pub(crate) location: Text,
-    pub(crate) description: Text,
+    pub description: Text,
     pub(crate) crosses_link: bool,
     pub(crate) cause: Option<DropCause>,
 }
@@ -19,28 +19,6 @@ impl Step {
     pub(crate) fn new(location: Text, description: Text) -> Self {
         Self { location, description, crosses_link: false, cause: None }
     }
-
-    pub(crate) fn in_english(&self) -> Hop {
-        Hop {
-            place: self.location.to_string(),
-            what: self.description.to_string(),
-            crosses: self.crosses_link,
-            trouble: self.cause,
-        }
-    }
-}
-
-/// One point on a packet's path.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Hop {
-    /// The location.
-    pub place: String,
-    /// What happens to the packet there.
-    pub what: String,
-    /// Whether the packet crosses a link between two nodes here.
-    pub crosses: bool,
-    /// The cause, if the packet is dropped or delayed here.
-    pub trouble: Option<DropCause>,
 }
 
 /// Why a packet was dropped or delayed, which `why` traces back to a fault or command.
@@ -61,11 +39,4 @@ pub enum DropCause {
     Ended(Id),
     /// The link between these hosts is lossy or slow.
     Poor(HostId, HostId),
-}
-
-impl Hop {
-    /// Creates a hop within one node.
-    pub fn new(location: impl Into<String>, description: impl Into<String>) -> Self {
-        Self { place: location.into(), what: description.into(), crosses: false, trouble: None }
-    }
 }

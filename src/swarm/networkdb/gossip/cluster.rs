@@ -4,8 +4,6 @@
 
 use super::plane::{Event, Fidelity, GossipContext, Plane};
 use super::{Gossip, GossipEvent, GossipOutput, Key, MembershipState, NetworkId, Peer, Transport};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_networkdb_gossip_cluster::*;
 use crate::engine::{Duration, Kernel, Limits, QueueKind, Seed, Stream, Time};
 use std::sync::Arc;
 
@@ -106,7 +104,7 @@ impl Cluster {
     }
 
     /// Creates a converged cluster with all nodes on one network.
-    pub(crate) fn converged(seed: u64, hosts: u16, network: NetworkId, fidelity: Fidelity) -> Cluster {
+    pub fn converged(seed: u64, hosts: u16, network: NetworkId, fidelity: Fidelity) -> Cluster {
         let mut cluster = Cluster::new(seed, hosts, fidelity);
         cluster.starts.fill(1);
         let peers: Vec<Peer> = (0..hosts).map(|host| Peer { host, start: 1 }).collect();
@@ -137,7 +135,7 @@ impl Cluster {
     }
 
     /// Takes the events reported since the last call, with their times and hosts.
-    pub(crate) fn take_events(&mut self) -> Vec<(Time, u16, GossipEvent<u64>)> {
+    pub fn take_events(&mut self) -> Vec<(Time, u16, GossipEvent<u64>)> {
         std::mem::take(&mut self.reported)
     }
 

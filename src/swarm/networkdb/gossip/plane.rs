@@ -5,8 +5,6 @@
 
 use super::timing::PROBE_INTERVAL;
 use super::{Gossip, GossipEvent, GossipOutput, MembershipState, Packet, Peer, Transport, settled};
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_networkdb_gossip_plane::*;
 use crate::engine::{Duration, Stream, Time};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;

@@ -2,8 +2,6 @@
 //!
 //! Source: networking.md §2.2, §2.4, §9.
 
-#[doc(hidden)]
-pub use crate::compat::aliases::swarm_networkdb_gossip_timing::*;
 use crate::engine::Duration;
 
 /// The interval between gossip rounds, for both membership updates and records.

@@ -145,7 +145,7 @@ mod tests {
             bug(host, env);
             let next = world.now() + Duration::from_secs(1);
             while !world.run_until(next) && world.violation().is_none() {
-                world.take_told();
+                world.take_client_events();
             }
         }
         world.violation().map(|violation| violation.invariant)

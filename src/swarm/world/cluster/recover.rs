@@ -153,12 +153,6 @@ impl Host {
         env.reply(request_id, Err(ApiError::new(503, LOCKED).into()));
     }
 
-    /// The pending recovery request, whose settings are merged into the existing cluster object.
-    #[deprecated(note = "the simulator does not use it")]
-    pub fn recover_settings(&self) -> Option<Arc<SwarmInitRequest>> {
-        pending_recovery(&self.calls).cloned()
-    }
-
     /// Starts serving the API once the swarm node is ready, or after a timeout.
     pub fn serve_when_in(&mut self, env: &mut Env) {
         if self.disk.node.is_none() {

@@ -1,18 +1,25 @@
 //! Examples of every filter, checked against the output of the GNU tools.
 
-use super::*;
-use crate::session::shell::{Command, Dialect, expand, parse};
+use crate::support::cases;
+use crate::support::cluster::TestCluster;
+use std::sync::LazyLock;
+use swarmlab::report::shell_word;
+use swarmlab::session::shell::FILTERS;
 
 const TASKS: &str = "NAME   NODE  STATE\nweb.1  w1    Running\nweb.2  w2    Shutdown\nWEB.3  w1    Running\n";
 
-/// Parses and runs one command line. Returns its combined output and exit status.
+static LAB: LazyLock<TestCluster> = LazyLock::new(|| {
+    let mut lab = TestCluster::swarm(1, 1, 0);
+    lab.session.put_file("f", b"one\ntwo\nthree\n");
+    lab
+});
+
+/// Runs one command line. Returns its combined output and exit status.
 fn sh(line: &str, stdin: &str) -> (String, i32) {
-    let list = parse(line, Dialect::Container).expect("the line parses");
-    let Command::Simple(command) = &list.items[0].first.commands[0] else { panic!("not a simple command") };
-    let argv = expand::expand(command, &Default::default(), 0, &[]).expect("it expands").argv;
-    let files = |path: &str| (path == "f").then(|| "one\ntwo\nthree\n".to_string());
-    let outcome = run(&argv, stdin, &files).expect("it is a filter");
-    (outcome.stdout + &outcome.stderr, outcome.status)
+    let mut lab = LAB.clone();
+    lab.session.put_file("input", stdin.as_bytes());
+    let result = lab.run("m1", &format!("cat input | {{ {line}; }}"));
+    (result.stdout + &result.stderr, result.status)
 }
 
 fn out(line: &str, stdin: &str) -> String {
@@ -97,19 +104,16 @@ fn generating_encoding_and_writing_text() {
     assert_eq!(out("base64", "hello"), "aGVsbG8=\n");
     assert_eq!(out("base64 -w0", "a"), "YQ==");
     assert_eq!(out("base64 -d", "aGVsbG8=\n"), "hello");
-    let argv = ["tee", "-a", "f"].map(String::from);
-    let outcome = run(&argv, "x", &|_| None).expect("it is a filter");
-    assert_eq!((outcome.stdout.as_str(), outcome.files), ("x", vec![("f".to_owned(), true, "x".to_owned())]));
-    let argv = ["sed", "-i", "s/one/1/", "f"].map(String::from);
-    let outcome = run(&argv, "", &|_| Some("one\ntwo".into())).expect("it is a filter");
-    assert_eq!((outcome.stdout.as_str(), outcome.files), ("", vec![("f".to_owned(), false, "1\ntwo".to_owned())]));
+    assert_eq!(out("tee -a f; cat f", "x"), "xone\ntwo\nthree\nx");
+    assert_eq!(out("cat > g; sed -i s/one/1/ g; echo -n '|'; cat g", "one\ntwo"), "|1\ntwo");
 }
 
 proptest::proptest! {
+    #![proptest_config(proptest::prelude::ProptestConfig::with_cases(cases(256)))]
     #[test]
-    fn no_filter_panics(which in 0..FILTERS.len(), args in proptest::collection::vec(".{0,12}", 0..4), stdin in "(?s).{0,60}") {
-        let mut argv = vec![FILTERS[which].to_string()];
-        argv.extend(args);
-        let _ = run(&argv, &stdin, &|_| None);
+    fn no_filter_panics(which in 0..FILTERS.len(), args in proptest::collection::vec("[^\\x00\n]{0,12}", 0..4), stdin in "(?s).{0,60}") {
+        let args: Vec<String> = args.iter().map(|arg| shell_word(arg)).collect();
+        let (_, status) = sh(&format!("{} {}", FILTERS[which], args.join(" ")), &stdin);
+        proptest::prop_assert!((0..256).contains(&status));
     }
 }
