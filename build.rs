@@ -44,9 +44,8 @@ fn main() {
     code =
         format!("const LOCALE_COUNT: usize = {count};\nstatic SOURCES: [(&str, &str); LOCALE_COUNT] = [\n{code}];\n");
     code += &format!("pub(crate) mod locale_index {{\npub const CODES: &[&str] = &{names:?};\n");
-    for (index, name) in names.iter().enumerate().filter(|(_, name)| ["en", "ru"].contains(&name.as_str())) {
-        code += &format!("pub const {}: usize = {index};\n", name.to_uppercase());
-    }
+    let index = names.iter().position(|name| *name == "en").expect("locales/en exists");
+    code += &format!("pub const EN: usize = {index};\n");
     code += "}\n#[allow(non_camel_case_types)]\npub(crate) mod signature {\n";
     for (id, signature @ Signature { arguments, .. }) in &english {
         if signature.constant {

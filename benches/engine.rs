@@ -3,10 +3,10 @@
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
-use swarmlab::engine::{
+use swarmlab::internals::engine::{
     Checkpoints, Duration, EventId, Fingerprint, Kernel, Limits, Origin, QueueKind, Replay, Seed, Time, Trace,
 };
-use swarmlab::net::{HostId, LinkSpec, Net};
+use swarmlab::internals::net::{HostId, LinkSpec, Net};
 
 fn main() {
     divan::main();

@@ -2,10 +2,10 @@
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
-use swarmlab::engine::Duration;
-use swarmlab::swarm::network::gossip::cluster::Cluster;
-use swarmlab::swarm::network::gossip::plane::Fidelity;
-use swarmlab::swarm::network::gossip::{GossipEvent, Key, NetworkId};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::swarm::network::gossip::cluster::Cluster;
+use swarmlab::internals::swarm::network::gossip::plane::Fidelity;
+use swarmlab::internals::swarm::network::gossip::{GossipEvent, Key, NetworkId};
 
 fn main() {
     divan::main();

@@ -3,7 +3,7 @@
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use std::sync::Arc;
-use swarmlab::raft::{Config, EntryKind, MemberId, Message, Payload, Raft, Role, Stored, Timeouts};
+use swarmlab::internals::raft::{Config, EntryKind, MemberId, Message, Payload, Raft, Role, Stored, Timeouts};
 
 fn main() {
     divan::main();

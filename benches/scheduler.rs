@@ -4,13 +4,13 @@ use divan::Bencher;
 use divan::counter::ItemsCount;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
-use swarmlab::engine::{Duration, Seed, Time};
-use swarmlab::net::HostId;
-use swarmlab::swarm::api;
-use swarmlab::swarm::component::Outbox;
-use swarmlab::swarm::object::*;
-use swarmlab::swarm::scheduler::{Constraint, Scheduler, Ties};
-use swarmlab::swarm::store::{Change, Event, State, Transaction};
+use swarmlab::internals::engine::{Duration, Seed, Time};
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::swarm::api;
+use swarmlab::internals::swarm::component::Outbox;
+use swarmlab::internals::swarm::object::*;
+use swarmlab::internals::swarm::scheduler::{Constraint, Scheduler, Ties};
+use swarmlab::internals::swarm::store::{Change, Event, State, Transaction};
 
 fn main() {
     divan::main();

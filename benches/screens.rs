@@ -14,13 +14,13 @@ use ratatui::layout::Rect;
 use std::cell::RefCell;
 use std::io::{Read, Write};
 use std::time::{Duration as RealDuration, Instant};
-use swarmlab::engine::{Duration, Time};
-use swarmlab::scenario::built_in_images;
-use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::Lab;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::keymap::Action;
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::{Session, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::Lab;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::keymap::Action;
 
 fn main() {
     divan::main();
@@ -153,7 +153,7 @@ fn first_frame(bencher: Bencher) {
 #[divan::bench]
 fn snapshot_after_a_change(bencher: Bencher) {
     let timeline = timeline(100, 1_000, 1);
-    bencher.bench(|| swarmlab::tui::snapshot::ClusterSnapshot::of(timeline.session()));
+    bencher.bench(|| swarmlab::internals::tui::snapshot::ClusterSnapshot::of(timeline.session()));
 }
 
 /// Assesses 100 nodes with 1,000 tasks, as a banner does after each change. Target: under 2 ms.

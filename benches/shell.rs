@@ -5,10 +5,10 @@
 //! notices no delay.
 
 use divan::Bencher;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::{Session, Stop, TerminalId};
+use swarmlab::internals::swarm::world::WorldConfig;
 
 fn main() {
     divan::main();

@@ -5,15 +5,16 @@
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use std::hint::black_box;
-use swarmlab::engine::{Duration, Replay, Time};
-use swarmlab::scenario::Scenario;
-use swarmlab::scenario::run::{Options, built_in_images, run};
-use swarmlab::session::Session;
-use swarmlab::swarm::daemon::image::{ImageBehaviour, ImageExit};
-use swarmlab::swarm::network::path::RequestSource;
-use swarmlab::swarm::world::event::ClientId;
-use swarmlab::swarm::world::load::LoadParameters;
-use swarmlab::swarm::world::{World, WorldConfig};
+use swarmlab::internals::engine::{Duration, Replay, Time};
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::Session;
+use swarmlab::internals::swarm::daemon::image::{ImageBehaviour, ImageExit};
+use swarmlab::internals::swarm::network::path::RequestSource;
+use swarmlab::internals::swarm::world::event::ClientId;
+use swarmlab::internals::swarm::world::load::LoadParameters;
+use swarmlab::internals::swarm::world::{World, WorldConfig};
 
 fn main() {
     divan::main();
@@ -109,7 +110,7 @@ fn scenario(bencher: Bencher<'_, '_>, name: &str) {
     let path = format!("{}/scenarios/{name}.toml", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(&path).expect("the scenario is shipped");
     let scenario = Scenario::parse(&path, &text).expect("a shipped scenario is free of faults");
-    bencher.bench_local(|| run(black_box(&scenario), &Options::default()));
+    bencher.bench_local(|| black_box(&scenario).run(&RunOptions::default()));
 }
 
 /// Sends external requests through the routing mesh to ten tasks on ten nodes. `items/s` is requests per second.
@@ -193,7 +194,7 @@ fn partition_storm_virtual_seconds(bencher: Bencher<'_, '_>) {
     let mut seed = 0;
     bencher.counter(ItemsCount::new(600u64)).bench_local(|| {
         seed += 1;
-        let run = run(black_box(&scenario), &Options { seed: Some(seed), ..Options::default() });
+        let run = black_box(&scenario).run(&RunOptions { seed: Some(seed), ..RunOptions::default() });
         assert_eq!(run.broken, None, "seed {seed}");
         run
     });

@@ -42,7 +42,7 @@ pub(crate) use command_line::{CommandLine, GivenFlag};
 pub use complete::{Completion, CompletionSet, Objects, complete};
 pub(crate) use daemon_address::{DOCKER_HOST, DaemonAddress, DialError, is_daemon_socket};
 pub use help::documentation;
-pub use http::{ApiCall, BodyFormat, ResponseHead, ResponsePart};
+pub use http::{ApiCall, BodyFormat, ResponsePart};
 pub(crate) use prepared::{PreparedCommand, ServiceTemplate, ServiceValues};
 pub use script::{DETACH_KEYS, TERMINAL};
 
@@ -446,6 +446,7 @@ impl Client {
     }
 
     /// Whether the process has ended.
+    #[cfg(test)]
     pub fn is_done(&self) -> bool {
         matches!(self.state, State::Ended)
     }

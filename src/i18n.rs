@@ -67,11 +67,6 @@ impl Locale {
         self.0
     }
 
-    /// The name of the language, in the language itself.
-    pub fn name(self) -> String {
-        t!(language_name).render(self)
-    }
-
     /// The catalogue that supplies the messages which this one lacks. What was reworded after a release had its
     /// earlier wording in the releases before it too.
     fn fallback(self) -> Option<Self> {
@@ -133,7 +128,7 @@ pub enum Text {
 
 /// A rendering function. Two of them compare by their English output.
 #[derive(Clone)]
-pub(crate) struct Renderer(Arc<dyn Fn(Locale) -> String + Send + Sync + RefUnwindSafe>);
+pub struct Renderer(Arc<dyn Fn(Locale) -> String + Send + Sync + RefUnwindSafe>);
 
 impl fmt::Debug for Renderer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -326,9 +321,10 @@ mod tests {
 
     #[test]
     fn nested_messages_render_in_the_chosen_locale() {
-        let text = Text::list(&["a".to_text(), u64::MAX.to_text(), t!(language_name)]);
-        assert_eq!(text.to_string(), "a, 18446744073709551615 and English");
-        assert_eq!(text.render(Locale::find("ru_RU.UTF-8").unwrap()), "a, 18446744073709551615 и Русский");
+        let text = Text::list(&["a".to_text(), u64::MAX.to_text(), t!(ui_key_quit)]);
+        assert_eq!(text.to_string(), format!("a, 18446744073709551615 and {}", t!(ui_key_quit)));
+        let russian = Locale::find("ru_RU.UTF-8").unwrap();
+        assert_eq!(text.render(russian), format!("a, 18446744073709551615 и {}", t!(ui_key_quit).render(russian)));
         assert_eq!(text.render(Locale::LEGACY), text.to_string());
         assert_eq!(Locale::find("en-legacy"), Some(Locale::ENGLISH));
         assert_eq!(Locale::find("xx"), None);

@@ -1,6 +1,7 @@
 //! [`Lab`], a small interface for testing against a simulated swarm from Rust.
 
 mod audit;
+mod scenarios;
 
 use crate::engine::limits::{HOSTS, MAX_DURATION};
 use crate::engine::{Duration, Time};
@@ -8,7 +9,7 @@ use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::predicate::{Condition, Verdict};
 use crate::scenario::{MAX_MANAGERS, built_in_images};
-use crate::session::{Session, Stop, TerminalId};
+use crate::session::{Recording, Session, Stop, TerminalId};
 use crate::swarm::world::WorldConfig;
 use audit::Audit;
 use std::fmt;
@@ -21,12 +22,33 @@ const TIMEOUT: Duration = Duration::from_hours(1);
 /// Virtual time passes only while a command runs. The same seed and calls always give the same results, and a clone
 /// continues independently, so one setup can serve several experiments.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Lab {
-    session: Session,
+    session: LabSession,
     terminal: TerminalId,
     timeout: Duration,
     audit: Audit,
+}
+
+/// Everything that has happened in a [`Lab`].
+#[derive(Clone, Debug)]
+pub struct LabSession(pub(crate) Session);
+
+impl LabSession {
+    /// The seed and the inputs, from which the session can be replayed.
+    pub fn recording(&self) -> SessionRecording {
+        SessionRecording(self.0.recording())
+    }
+}
+
+/// The recording of a [`LabSession`].
+#[derive(Clone, Debug)]
+pub struct SessionRecording(pub(crate) Recording);
+
+impl SessionRecording {
+    /// The content of a `.rec` file, which `swarmlab play` opens.
+    pub fn to_text(&self) -> String {
+        self.0.to_text()
+    }
 }
 
 /// Why a command or an assertion failed. `Debug` prints the message too, so a failing test is readable.
@@ -68,7 +90,7 @@ impl Lab {
         let mut session = Session::new(&config);
         let terminal = session.open(HostId(0), None);
         session.keep_failures();
-        Self { session, terminal, timeout: TIMEOUT, audit: Audit::default() }
+        Self { session: LabSession(session), terminal, timeout: TIMEOUT, audit: Audit::default() }
     }
 
     /// Runs shell lines and returns what they printed to stdout and stderr.
@@ -80,7 +102,7 @@ impl Lab {
     /// A syntax error, a non-zero status of the last command, a [timeout](Self::set_timeout) or a broken invariant.
     pub fn run(&mut self, lines: &str) -> Result<String, LabError> {
         let result = self.run_for(lines, self.timeout);
-        self.audit.follow(&mut self.session, result.is_err().then_some(self.terminal));
+        self.audit.follow(&mut self.session.0, result.is_err().then_some(self.terminal));
         result
     }
 
@@ -91,8 +113,8 @@ impl Lab {
     pub fn spawn(&mut self, lines: &str) -> Result<(), LabError> {
         let terminal = self.open_terminal();
         self.start(terminal, lines)?;
-        let result = if self.session.is_idle(terminal) { self.finish(terminal, lines).map(drop) } else { Ok(()) };
-        self.audit.follow(&mut self.session, result.is_err().then_some(terminal));
+        let result = if self.session.0.is_idle(terminal) { self.finish(terminal, lines).map(drop) } else { Ok(()) };
+        self.audit.follow(&mut self.session.0, result.is_err().then_some(terminal));
         result
     }
 
@@ -101,12 +123,12 @@ impl Lab {
     /// # Errors
     /// The condition is invalid, false or unknown.
     pub fn check(&self, condition: &str) -> Result<(), LabError> {
-        let (condition, view) = (self.condition(condition)?, WorldView(self.session.world()));
+        let (condition, view) = (self.condition(condition)?, WorldView(self.session.0.world()));
         self.check_request_limits(&condition)?;
         if condition.judge(&view) != Verdict::True {
             return Err(self.error(condition.explain(&view)));
         }
-        self.audit.held(condition, &self.session, None);
+        self.audit.held(condition, &self.session.0, None);
         Ok(())
     }
 
@@ -119,16 +141,16 @@ impl Lab {
         let (start, within) = (self.now(), self.duration(within)?);
         let result =
             self.run_for(&format!("wait until {} for up to {within}", condition.replace('\n', " ")), MAX_DURATION);
-        self.audit.follow(&mut self.session, result.is_err().then_some(self.terminal));
+        self.audit.follow(&mut self.session.0, result.is_err().then_some(self.terminal));
         self.check_request_limits(&parsed)?;
         result?;
-        self.audit.held(parsed, &self.session, (self.now() == start).then_some(within));
+        self.audit.held(parsed, &self.session.0, (self.now() == start).then_some(within));
         Ok(self.now().since(start))
     }
 
     /// Writes a file, such as a Compose file, to every host.
     pub fn put_file(&mut self, path: &str, content: &str) {
-        self.session.put_file(path, content.as_bytes());
+        self.session.0.put_file(path, content.as_bytes());
     }
 
     /// Sets the virtual time after which [`Self::run`] interrupts a command. The default is one hour.
@@ -142,40 +164,42 @@ impl Lab {
 
     /// Where the run has relied on a guess, such as the behaviour of an unknown image, or ignored a setting.
     pub fn assumptions(&self) -> Vec<String> {
-        self.session.world().assumptions()
+        self.session.0.world().assumptions()
     }
 
     /// The reasons why the checks so far may have passed without testing anything, as `swarmlab docs warnings` lists them for
     /// scenarios. Each starts with its kind, such as `unknown_name`. End a test with `assert_eq!(lab.warnings(), [""; 0])`.
     pub fn warnings(&self) -> Vec<String> {
-        self.audit.warnings(&self.session)
+        self.audit.warnings(&self.session.0)
     }
 
     /// The virtual time.
     pub fn now(&self) -> Time {
-        self.session.world().now()
+        self.session.0.world().now()
     }
 
-    /// The underlying session. Save `session().recording().to_text()` to a file to open it with `swarmlab play`.
-    pub fn session(&self) -> &Session {
+    /// The session so far. Save `session().recording().to_text()` to a file to open it with `swarmlab play`.
+    pub fn session(&self) -> &LabSession {
         &self.session
     }
 
     fn run_for(&mut self, lines: &str, timeout: Duration) -> Result<String, LabError> {
         // After `exit`, or a command that ignored its interrupt, the old shell takes no more input.
-        if self.session.terminal(self.terminal).exited || !self.session.is_idle(self.terminal) {
+        if self.session.0.terminal(self.terminal).exited || !self.session.0.is_idle(self.terminal) {
             self.terminal = self.open_terminal();
         }
         let (terminal, deadline) = (self.terminal, self.now().saturating_add(timeout));
         self.start(terminal, lines)?;
         loop {
-            match self.session.run_terminal(terminal, deadline) {
+            match self.session.0.run_terminal(terminal, deadline) {
                 Stop::Idle => return self.finish(terminal, lines),
-                Stop::Wants => self.session.refuse_file_requests("a Lab has no real files or terminal; use `put_file`"),
+                Stop::Wants => {
+                    self.session.0.refuse_file_requests("a Lab has no real files or terminal; use `put_file`")
+                }
                 Stop::Broken(reason) => return Err(self.error(reason)),
                 Stop::Reached => {
-                    self.session.interrupt(terminal);
-                    self.session.take_output(terminal);
+                    self.session.0.interrupt(terminal);
+                    self.session.0.take_output(terminal);
                     return Err(self.error(format!("`{lines}` did not finish within {timeout}")));
                 }
             }
@@ -183,16 +207,16 @@ impl Lab {
     }
 
     fn open_terminal(&mut self) -> TerminalId {
-        self.session.open(self.session.terminal(self.terminal).host, None)
+        self.session.0.open(self.session.0.terminal(self.terminal).host, None)
     }
 
     fn start(&mut self, terminal: TerminalId, lines: &str) -> Result<(), LabError> {
-        self.session.type_lines(terminal, lines).map_err(|error| self.error(format!("`{lines}`: {error}")))
+        self.session.0.type_lines(terminal, lines).map_err(|error| self.error(format!("`{lines}`: {error}")))
     }
 
     fn finish(&mut self, terminal: TerminalId, lines: &str) -> Result<String, LabError> {
-        let output: String = self.session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
-        match (self.session.broken(), self.session.terminal(terminal).status) {
+        let output: String = self.session.0.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();
+        match (self.session.0.broken(), self.session.0.terminal(terminal).status) {
             (Some(reason), _) => Err(self.error(reason)),
             (None, 0) => Ok(output),
             (None, status) => {
@@ -204,7 +228,7 @@ impl Lab {
 
     /// Fails if the condition reads request statistics that a limit of the simulator has left incomplete.
     fn check_request_limits(&self, condition: &Condition) -> Result<(), LabError> {
-        let traffic = &self.session.world().env.requests().traffic;
+        let traffic = &self.session.0.world().env.requests().traffic;
         let limit = traffic.exceeded_limit.as_ref().filter(|_| traffic.is_incomplete);
         limit.filter(|_| condition.reads_requests()).map_or(Ok(()), |limit| Err(self.error(limit.to_string())))
     }
@@ -219,6 +243,6 @@ impl Lab {
     }
 
     fn error(&self, message: String) -> LabError {
-        LabError { message, status: None, seed: self.session.world().env.seed.0, at: self.now() }
+        LabError { message, status: None, seed: self.session.0.world().env.seed.0, at: self.now() }
     }
 }

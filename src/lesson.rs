@@ -46,17 +46,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use crate::scenario::{Problem, ScenarioErrors as FileErrors};
-pub use crate::session::directive::NOTE_PREFIX;
 pub use attempt::Attempt;
-pub use course::{Course, Entry, Misconception, Path, Points, Term};
+pub use course::{Course, Entry, Points};
 pub use evaluation::{PredictionOutcome, StepEvaluator};
-pub use flow::{Answer, Flow, Phase, StepRecord};
+pub use flow::{Answer, Flow, Phase};
 pub use guide::Guide;
 pub(crate) use input::option_index;
-pub use input::other_layout;
 pub use line::Line;
 pub use notice::Notice;
-pub use presenter::{IDLE_ADVANCE, InputResult, LessonPresenter, is_error_output, letter, outcomes, wrap};
+#[cfg(feature = "internals")]
+pub use presenter::wrap;
+pub use presenter::{IDLE_ADVANCE, InputResult, LessonPresenter, letter};
 pub(crate) use presenter::{OpenTrial, PANEL_WIDTH, Panel, TrialInput, is_hidden_output};
 #[cfg(feature = "native")]
 pub(crate) use read::has_fading_guidance;
@@ -80,8 +80,6 @@ pub const PAGE: (usize, usize) = (42, 10);
 /// The logic of a lesson, without its text.
 #[derive(Clone, Debug)]
 pub struct Lesson {
-    /// The path that it was read from.
-    pub path: String,
     /// Its stable id, under which progress is stored.
     pub id: String,
     /// Incremented whenever its checks change.
@@ -127,8 +125,6 @@ pub struct Step {
     pub wrong: Vec<Line>,
     /// The student must find the commands without suggestions.
     pub challenge: bool,
-    /// The target number of commands, if they are counted.
-    pub par: Option<u32>,
     /// The step needs no hint.
     pub plain: bool,
     /// Questions asked before the step begins.

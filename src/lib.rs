@@ -26,55 +26,50 @@
 //! | Write a failure test in Rust | [`Lab`]. `examples/leader_failover.rs` repeats a test over many seeds. |
 //! | Run a TOML scenario | [`Plan`](scenario::Plan) |
 //!
-//! `swarmlab docs rust-tests` is the guide to both. This documentation shows them and the types that they use. The
-//! simulator's internals are hidden from it. They are kept public for compatibility with programs written against
-//! earlier releases, and gain no new items. `swarmlab docs architecture` describes them.
+//! `swarmlab docs rust-tests` is the guide to both. Everything else is private, and `swarmlab docs architecture` describes it.
 
-#![allow(missing_docs)]
-#![cfg_attr(not(feature = "native"), allow(dead_code, reason = "some items serve only the command line"))]
+#![cfg_attr(feature = "internals", allow(missing_docs, reason = "only the API needs them"))]
+#![cfg_attr(
+    not(feature = "native"),
+    allow(dead_code, unused_imports, reason = "some items serve only the command line")
+)]
 
-// Modules are hidden only from rustdoc, because a plain `#[doc(hidden)]` would turn `missing_docs` off in them.
 #[cfg(feature = "native")]
 mod args;
 mod browser;
 #[cfg(feature = "native")]
 mod command;
-#[cfg_attr(doc, doc(hidden))]
-pub mod docker;
-#[cfg_attr(doc, doc(hidden))]
-pub mod drill;
+mod docker;
+mod drill;
 mod embedded;
 pub mod engine;
-#[cfg_attr(doc, doc(hidden))]
-pub mod i18n;
+mod i18n;
+#[cfg(feature = "internals")]
+#[doc(hidden)]
+pub mod internals;
 mod lab;
-#[cfg_attr(doc, doc(hidden))]
-pub mod lesson;
+mod lesson;
 mod markup;
 mod memo;
-#[cfg_attr(doc, doc(hidden))]
-pub mod net;
-#[cfg_attr(doc, doc(hidden))]
-pub mod observe;
-#[cfg_attr(doc, doc(hidden))]
-pub mod predicate;
-#[cfg_attr(doc, doc(hidden))]
-pub mod raft;
-#[cfg_attr(doc, doc(hidden))]
-pub mod report;
+mod net;
+mod observe;
+mod predicate;
+mod raft;
+mod real_files;
+mod report;
 pub mod scenario;
-pub mod session;
-pub mod shell;
+mod session;
+mod shell;
 mod store;
-#[cfg_attr(doc, doc(hidden))]
-pub mod swarm;
-#[cfg_attr(doc, doc(hidden))]
-pub mod tui;
+mod swarm;
+mod tui;
 mod wrap;
 
+// The entry points of our two programs, which are no part of the API.
 #[doc(hidden)]
 pub use browser::Browser;
 #[cfg(feature = "native")]
 #[doc(hidden)]
 pub use command::command_line;
-pub use lab::{Lab, LabError};
+
+pub use lab::{Lab, LabError, LabSession, SessionRecording};

@@ -166,11 +166,6 @@ impl Net {
         self.states.len()
     }
 
-    /// Whether there are no hosts.
-    pub fn is_empty(&self) -> bool {
-        self.states.is_empty()
-    }
-
     /// Sets a host's state. Connections are updated separately, by [`Net::process_died`] and [`Net::host_vanished`].
     pub fn set_host(&mut self, host: HostId, state: HostState) {
         self.states[host.index()] = state;
@@ -407,6 +402,7 @@ impl Net {
     }
 
     /// Whether the connection between these two processes exists, with both ends alive.
+    #[cfg(test)]
     pub fn connected(&self, client: HostId, client_boot: Boot, server: HostId, server_boot: Boot) -> bool {
         self.connections
             .get(client, server)

@@ -39,7 +39,7 @@ use crate::engine::Time;
 use crate::swarm::world::World;
 use crate::swarm::world::load::RequestStats;
 
-pub use fields::{Field, Kind, Object, RootDoc, documentation, roots};
+pub use fields::{Field, Kind, Object, documentation, roots};
 pub(crate) use fields::{LIVE, RELEASE, REQUESTS, USAGE};
 pub use nearest::nearest;
 pub use object::{FieldValue, ObjectList, ObjectRef};
@@ -330,17 +330,14 @@ pub trait View {
         Err("no step of a lesson has begun".into())
     }
     /// The position, from 1, of the last successful command of the current lesson step that matches; 0 if none does.
-    #[doc(hidden)]
     fn latest(&self, _words: &str) -> Result<usize, String> {
         Err("no step of a lesson has begun".into())
     }
     /// Like `latest`, but whatever the command's result. Those that still run come after all that have ended.
-    #[doc(hidden)]
     fn started(&self, _words: &str) -> Result<usize, String> {
         Err("no step of a lesson has begun".into())
     }
     /// Runs commands on a copy of the cluster, and passes that copy to `read`.
-    #[doc(hidden)]
     fn after(&self, _commands: &str, _read: &mut dyn FnMut(&dyn View)) -> Result<(), String> {
         Err("`after` is evaluated only in a step's check, once the rest of that check holds".into())
     }
@@ -357,7 +354,6 @@ pub trait View {
         None
     }
     /// The world whose leader reports this view's services, nodes and tasks. A lesson leaves out stray swarms.
-    #[doc(hidden)]
     fn reported_world(&self) -> Option<Cow<'_, World>> {
         self.as_world().map(Cow::Borrowed)
     }

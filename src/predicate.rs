@@ -9,7 +9,7 @@
 //! the verdict unknown where CEL raises an error. As in CEL, `false && unknown` is false and `true || unknown` is true.
 //!
 //! ```
-//! use swarmlab::predicate::Condition;
+//! use swarmlab::internals::predicate::Condition;
 //!
 //! assert!(Condition::parse(r#"services["web"].running == 6 && nodes["w1"].status == "down""#).is_ok());
 //!
@@ -46,6 +46,8 @@ mod watch;
 use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
+#[cfg(test)]
+pub(crate) use syntax::FUNCTIONS;
 
 use crate::observe::{Root, View};
 use crate::shell::{LocatedError, ShellError};
@@ -60,7 +62,7 @@ pub use lack::{Relation, UnmetCondition};
 pub(crate) use lint::fixed_values;
 pub(crate) use lint::{Mistake, NameKind, TextTest};
 pub(crate) use outcome::{Arrival, ReleaseFailure};
-pub use syntax::{FUNCTIONS, FunctionDoc, STEP_FUNCTIONS, documentation};
+pub use syntax::documentation;
 pub(crate) use watch::Quantity;
 pub use watch::Watcher;
 

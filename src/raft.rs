@@ -70,7 +70,8 @@ pub use message::{Message, MessageKind};
 pub use mutant::Mutant;
 pub use progress::{Progress, ProgressState};
 pub use ready::Ready;
-pub use replication::ProposeError;
+#[cfg(test)]
+use replication::ProposeError;
 pub use stored::{HardState, Snapshot, Stored};
 
 /// A member's ID. IDs are never reused, and [`NONE`] is reserved.

@@ -146,17 +146,6 @@ pub enum Outcome {
     Failed,
 }
 
-impl Outcome {
-    /// The corresponding exit status.
-    pub fn exit_status(self) -> i32 {
-        match self {
-            Self::Held => 0,
-            Self::Failed => 1,
-            Self::Unknown => 3,
-        }
-    }
-}
-
 impl Report {
     /// The report of a run.
     pub fn of(scenario: &Scenario, run: &Run) -> Self {
@@ -213,16 +202,19 @@ impl Report {
     }
 
     /// The text report. Its last line is the fingerprint.
+    #[cfg(feature = "internals")]
     pub fn to_text(&self) -> String {
         text::text(self, None, None, "")
     }
 
     /// Like [`Self::to_text`], with ANSI colours. `run` is the run that this report was made from.
+    #[cfg(feature = "internals")]
     pub fn to_coloured_text(&self, run: &Run) -> String {
         text::text(self, Some(&story::tones(run)), None, "")
     }
 
     /// The JSON report: one object with keys in a fixed order.
+    #[cfg(test)]
     pub fn to_json(&self) -> String {
         format!("{:#}\n", json::json(self))
     }

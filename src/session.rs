@@ -16,7 +16,6 @@ mod recording;
 mod replay;
 pub(crate) mod rerun;
 mod restriction;
-#[cfg_attr(doc, doc(hidden))]
 pub mod shell;
 mod terminal;
 mod timeline;
@@ -25,7 +24,6 @@ mod verbs;
 
 pub(crate) use crate::i18n::wording::Wording;
 pub(crate) use crate::shell::Transcript;
-#[doc(hidden)]
 pub use command_log::CompletedCommand;
 pub(crate) use command_log::changes;
 pub(crate) use command_log::command_pattern::CommandPattern;
@@ -34,7 +32,6 @@ pub(crate) use command_log::failures::{FailedCommand, Unavailable};
 pub(crate) use files::file_error;
 pub(crate) use files::folder;
 #[cfg(feature = "native")]
-#[doc(hidden)]
 pub use files::path;
 pub(crate) use files::reverted::HostFiles;
 pub(crate) use files::saves::Export;
@@ -43,50 +40,38 @@ pub(crate) use files::share::VAGRANT_FOLDER;
 pub(crate) use host::power::PROGRAMS as POWER_PROGRAMS;
 pub(crate) use host::reboot::REBOOT_OUTAGE;
 use interpreter::editor::EDITORS;
-#[doc(hidden)]
 pub use interpreter::editor::{EditRequest, FileCheck, MAX_EDIT_BYTES};
 pub(crate) use interpreter::host_programs;
-pub(crate) use recording::directive;
 pub(crate) use recording::directive::{Directive, Handover, Marker};
 #[cfg(feature = "native")]
 pub(crate) use recording::experiment::MAX_EMBEDDED_BYTES;
 pub(crate) use recording::experiment::{ExperimentSetup, ScenarioRun, ScenarioSource, Sides};
-#[doc(hidden)]
 pub use recording::{Entry, Input, MAX_RECORDING_BYTES, MODEL, Mark, Moment, RECORDING_HEAD};
 pub use recording::{Recording, RecordingError};
 pub(crate) use replay::Observed;
+pub use replay::ReplayError;
 pub(crate) use replay::pacer::Pacer;
-#[doc(hidden)]
-pub use replay::{ReplayError, Replayed};
 pub(crate) use rerun::undisturbed;
 pub(crate) use restriction::lesson_limits;
 pub use terminal::Chunk;
 pub(crate) use terminal::PreparedLine;
-#[doc(hidden)]
 pub use terminal::pace::Pace;
-#[doc(hidden)]
 pub use terminal::{Terminal, TerminalId};
-#[doc(hidden)]
-pub use timeline::{Branch, EditorNotice, EnterOutcome, ForkOutcome, JournalItem, Timeline, TravelError};
-#[doc(hidden)]
+pub use timeline::{EditorNotice, EnterOutcome, JournalItem, Timeline, TravelError};
 pub use typing::complete::Completions;
-#[doc(hidden)]
 pub use typing::history;
 pub(crate) use typing::keyboard;
 pub(crate) use typing::mistakes;
-#[doc(hidden)]
-pub use typing::prompt::{Prompt, greeting, localized_greeting};
-#[doc(hidden)]
-pub use typing::read_only::{is_immediate, is_known_line, is_read_only_line};
+pub use typing::prompt::{Prompt, localized_greeting};
+pub use typing::read_only::{is_known_line, is_read_only_line};
 pub(crate) use typing::read_only::{is_read_only_program, lets_time_pass};
 pub(crate) use typing::suggestion::command_words;
 pub(crate) use verbs::background::TrafficSwitch;
 pub(crate) use verbs::diagnosis::AssessmentCache;
-#[doc(hidden)]
 pub use verbs::scheduling;
 
 use crate::docker::TERMINAL;
-use crate::engine::{Fingerprint, Replay, Seed, Time};
+use crate::engine::{Fingerprint, Replay, Time};
 use crate::i18n::Locale;
 use crate::net::HostId;
 use crate::swarm::api::call::Reply;
@@ -117,8 +102,6 @@ pub struct Session {
     nearby_checkpoint: Option<Arc<Session>>,
     /// The log of finished commands.
     command_log: command_log::CommandLog,
-    /// Set at the end of a scenario's run. It is here because the released `Run` cannot gain a field.
-    pub(crate) step_commands: Option<Arc<StepCommands>>,
     /// `None` unless [enabled](Self::keep_failures).
     failures: Option<Vec<FailedCommand>>,
     /// The language of displayed output.
@@ -160,13 +143,12 @@ pub struct Session {
 
 /// Why a run of a session stopped.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(doc, doc(hidden))]
 pub enum Stop {
     /// The target time was reached.
     Reached,
     /// Every terminal is at its prompt.
     Idle,
-    /// A terminal needs input from the front end: see [`Session::wants`].
+    /// A terminal needs input from the front end: see [`Session::file_requests`].
     Wants,
     /// An invariant was violated or a limit was reached, as the message describes.
     Broken(String),
@@ -178,7 +160,6 @@ pub enum Stop {
 /// [`TERMINAL`] requests the next line of terminal input instead, for a prompt such as that of `docker swarm unlock`,
 /// which is not echoed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(doc, doc(hidden))]
 pub struct FileRequest {
     /// The waiting terminal.
     pub terminal: TerminalId,
@@ -210,7 +191,6 @@ impl Session {
             saves: Vec::new(),
             nearby_checkpoint: None,
             command_log: command_log::CommandLog::default(),
-            step_commands: None,
             failures: None,
             locale: Locale::ENGLISH,
             wording: Wording::default(),
@@ -285,9 +265,9 @@ impl Session {
     }
 
     /// Reseeds all further random draws. For tests only: recordings do not capture it.
-    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
+    #[cfg(feature = "internals")]
     pub fn redraw(&mut self, seed: u64) {
-        self.world.redraw(Seed(seed));
+        self.world.redraw(crate::engine::Seed(seed));
     }
 
     /// Injects a bug for mutation testing: see [`World::sleep_through_faults`].
@@ -525,6 +505,7 @@ impl Session {
 }
 
 impl Replay for Session {
+    #[cfg(feature = "internals")]
     fn step(&mut self) -> bool {
         Session::step(self)
     }

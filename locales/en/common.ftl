@@ -1,5 +1,4 @@
 # The name of this language, in the language itself.
-language_name = English
 
 # Joins the last item of a list to the others, which are separated by commas.
 list_and = { $rest } and { $last }

@@ -107,7 +107,6 @@ lesson_state_started = in progress
 lesson_state_assisted = completed with help
 lesson_state_done = completed
 lesson_state_outdated = since updated
-lesson_new_recording = Keeping { $old }. This attempt is recorded in { $new }.
 lesson_saved = Lesson { $number } is saved. To resume, run `{ $command }`.
 
 ## Placeholders written by `swarmlab lesson new`

@@ -1,3 +1,2 @@
-language_name = Русский
 
 list_and = { $rest } и { $last }

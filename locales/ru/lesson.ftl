@@ -107,7 +107,6 @@ lesson_state_started = начат
 lesson_state_assisted = пройден с помощью
 lesson_state_done = пройден
 lesson_state_outdated = с тех пор изменился
-lesson_new_recording = Файл { $old } сохранён. Эта попытка записывается в { $new }.
 lesson_saved = Урок { $number } сохранён. Чтобы продолжить, выполните `{ $command }`.
 
 ## Placeholders written by `swarmlab lesson new`

@@ -1,7 +1,7 @@
 //! The hosts and files that a new lab starts with.
 
 use crate::scenario::MAX_MANAGERS;
-use crate::scenario::run::built_in_images;
+use crate::scenario::built_in_images;
 use crate::scenario::standalone::{Hosts, check_host_count};
 use crate::session::VAGRANT_FOLDER;
 use crate::swarm::filesystem::tree::normalize_path;

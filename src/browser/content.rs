@@ -4,7 +4,7 @@ use super::protocol::Problem;
 use super::replies::ListedScenario;
 use crate::embedded::Embedded;
 use crate::lesson::Sources;
-use crate::scenario::Plan;
+use crate::scenario::Scenario;
 use std::collections::BTreeMap;
 
 /// The file at `path` with an empty name, or the files in that folder with their relative paths.
@@ -32,14 +32,14 @@ pub fn list_scenarios(embedded: &Embedded) -> Vec<ListedScenario> {
 }
 
 /// Reads a built-in scenario, or one of `files`.
-pub fn scenario(name: &str, files: Option<Sources>, embedded: &Embedded) -> Result<Plan, Problem> {
+pub fn scenario(name: &str, files: Option<Sources>, embedded: &Embedded) -> Result<Scenario, Problem> {
     let path = if files.is_some() { name.to_owned() } else { format!("{name}.toml") };
     let files = files.unwrap_or_else(|| embedded.sources("scenarios"));
     let text = files.get(&path).ok_or_else(|| Problem::new("unknown_scenario", name))?;
     let missing = "is missing or is not UTF-8 text; open it together with the scenario";
     let read = |name: &str| files.get(name.trim_start_matches("./")).cloned().ok_or_else(|| missing.to_owned());
-    let mut plan =
-        Plan::parse_with(&path, text, &[], &read).map_err(|errors| Problem::new("bad_scenario", errors.render()))?;
+    let mut plan = Scenario::parse_with(&path, text, &[], &read)
+        .map_err(|errors| Problem::new("bad_scenario", errors.render()))?;
     for (on_host, local) in std::mem::take(&mut plan.files) {
         let found = lookup(&files, &local);
         if found.is_empty() {

@@ -9,8 +9,9 @@ use crate::i18n::Locale;
 use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::{self, Exercise};
 use crate::lesson::{Attempt, Claim, LessonPresenter};
-use crate::scenario::Plan;
-use crate::scenario::run::{Options, built_in_images};
+use crate::scenario::Scenario;
+use crate::scenario::built_in_images;
+use crate::scenario::run::RunOptions;
 use crate::scenario::standalone::Hosts;
 use crate::session::{Recording, Session, Timeline};
 use crate::store::{Autosave, Entry, Opened, Store, Wanted};
@@ -171,8 +172,8 @@ fn policy_cluster() -> Timeline {
     Timeline::new(Session::new(&config))
 }
 
-pub fn run(plan: &Plan, seed: Option<String>) -> Result<Recording, Problem> {
-    let options = Options { seed: parse_seed(seed)?, ..Options::default() };
+pub fn run(plan: &Scenario, seed: Option<String>) -> Result<Recording, Problem> {
+    let options = RunOptions { seed: parse_seed(seed)?, ..RunOptions::default() };
     Ok(plan.run(&options).session.recording())
 }
 
@@ -205,7 +206,7 @@ fn with_incident(exercise: Exercise) -> Loaded {
 }
 
 fn with_lesson(attempt: Attempt, found: &Found<'_>, locale: Locale) -> Loaded {
-    let mut teller = LessonPresenter::localized(attempt.guide, found.words.clone(), locale, found.number);
+    let mut teller = LessonPresenter::new(attempt.guide, found.words.clone(), locale, found.number);
     teller.read_course_files(found.entry, found.sources);
     match found.next {
         Some(_) => teller.offer_next(),

@@ -3,16 +3,16 @@
 use super::output;
 use super::workers::catch_panic;
 use crate::report::{RunReport, Summary, shell_word, trace_lines};
-use crate::scenario::run::Options;
+use crate::scenario::run::RunOptions;
 use crate::scenario::shrink::shrink;
-use crate::scenario::{Override, Plan};
+use crate::scenario::{Override, Scenario};
 use crate::session::folder::confidential::confidential_texts;
 use crate::session::path::retry_rename;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 /// Creates the folder, or prints why it cannot be used.
-pub fn prepare(folder: Option<&Path>, plans: &[Plan]) -> Option<()> {
+pub fn prepare(folder: Option<&Path>, plans: &[Scenario]) -> Option<()> {
     let Some(folder) = folder else { return Some(()) };
     let mut names = BTreeSet::new();
     if let Some(plan) = plans.iter().find(|plan| !names.insert(&plan.name)) {
@@ -23,16 +23,16 @@ pub fn prepare(folder: Option<&Path>, plans: &[Plan]) -> Option<()> {
     created.map_err(|error| errln!("{}: cannot create the directory: {error}", folder.display())).ok()
 }
 
-fn seed_file(folder: &Path, plan: &Plan, seed: u64, extension: &str) -> PathBuf {
+fn seed_file(folder: &Path, plan: &Scenario, seed: u64, extension: &str) -> PathBuf {
     folder.join(format!("{}-seed-{seed}.{extension}", plan.name))
 }
 
-pub fn has_seed(folder: &Path, plan: &Plan, seed: u64) -> bool {
+pub fn has_seed(folder: &Path, plan: &Scenario, seed: u64) -> bool {
     ["trace.jsonl", "panic.txt"].iter().any(|extension| seed_file(folder, plan, seed, extension).exists())
 }
 
 /// Moves the files of an earlier failure to `earlier/` if its seed is `covered` by this command and does not fail now.
-pub fn set_aside(folder: &Path, plan: &Plan, summary: &Summary, covered: &dyn Fn(u64) -> bool) -> Option<()> {
+pub fn set_aside(folder: &Path, plan: &Scenario, summary: &Summary, covered: &dyn Fn(u64) -> bool) -> Option<()> {
     let failing: BTreeSet<u64> = summary.failing().map(|trial| trial.seed).collect();
     let is_stale = |name: &String| {
         let parts = name.strip_prefix(&format!("{}-seed-", plan.name)).and_then(|rest| rest.split_once('.'));
@@ -47,7 +47,7 @@ pub fn set_aside(folder: &Path, plan: &Plan, summary: &Summary, covered: &dyn Fn
 }
 
 /// Moves the shrunk scenario of an earlier sweep to `earlier/`, unless it is the scenario that is being swept.
-pub fn set_aside_shrunk(folder: &Path, plan: &Plan) -> Option<()> {
+pub fn set_aside_shrunk(folder: &Path, plan: &Scenario) -> Option<()> {
     let names = ["toml", "files"].map(|extension| format!("{}.min.{extension}", plan.name));
     let shrunk = folder.join(&names[0]).canonicalize().ok();
     if shrunk.is_none() || shrunk == Path::new(&plan.path).canonicalize().ok() {
@@ -77,9 +77,9 @@ fn move_to_earlier(folder: &Path, names: &[String]) -> Option<()> {
 }
 
 /// Runs a failing seed again with tracing, and writes its report and its trace.
-pub fn write_seed(folder: &Path, plan: &Plan, overrides: &[Override], seed: u64) -> Result<(), String> {
+pub fn write_seed(folder: &Path, plan: &Scenario, overrides: &[Override], seed: u64) -> Result<(), String> {
     let files = catch_panic(|| {
-        let outcome = plan.run(&Options { seed: Some(seed), ..Options::default() });
+        let outcome = plan.run(&RunOptions { seed: Some(seed), ..RunOptions::default() });
         vec![("json", RunReport::new(plan, overrides, &outcome).to_json()), ("trace.jsonl", trace_lines(&outcome))]
     });
     let replay = crate::report::sweep::replay(plan, seed);
@@ -91,7 +91,7 @@ pub fn write_seed(folder: &Path, plan: &Plan, overrides: &[Override], seed: u64)
 }
 
 /// Shrinks the first failing seed to `NAME.min.toml`. `None` if a file cannot be written.
-pub fn write_shrunk(folder: &Path, plan: &Plan, summary: &mut Summary, cancelled: &dyn Fn() -> bool) -> Option<()> {
+pub fn write_shrunk(folder: &Path, plan: &Scenario, summary: &mut Summary, cancelled: &dyn Fn() -> bool) -> Option<()> {
     let Some(seed) = summary.failing().next().map(|trial| trial.seed) else {
         if summary.exit_status() != 0 {
             errln!("{}: nothing to shrink, because no single run failed", plan.name);
@@ -99,7 +99,7 @@ pub fn write_shrunk(folder: &Path, plan: &Plan, summary: &mut Summary, cancelled
         return Some(());
     };
     errln!("\nShrinking {}, seed {seed}", plan.name);
-    let shrunk = catch_panic(|| shrink(plan, &Options { seed: Some(seed), ..Options::default() }, cancelled));
+    let shrunk = catch_panic(|| shrink(plan, &RunOptions { seed: Some(seed), ..RunOptions::default() }, cancelled));
     let shrunk = match shrunk.unwrap_or_else(|panic| Err(format!("the model panicked: {panic}"))) {
         Ok(shrunk) => shrunk,
         Err(reason) => {

@@ -3,7 +3,7 @@
 pub mod lessons;
 
 use crate::command::{lesson, load};
-use crate::scenario::Plan;
+use crate::scenario::Scenario;
 use std::path::PathBuf;
 
 /// Checks files and folders. Returns 2 if any of them is invalid.
@@ -31,7 +31,7 @@ pub fn check(paths: &[PathBuf]) -> u8 {
     }
     for file in &files {
         let plan = load(file);
-        for (line, mistake) in plan.iter().flat_map(|plan: &Plan| [plan.mistakes(), plan.rehearse()].concat()) {
+        for (line, mistake) in plan.iter().flat_map(|plan: &Scenario| [plan.mistakes(), plan.rehearse()].concat()) {
             errln!("{}{}: warning: {mistake}", file.display(), line.map(|line| format!(":{line}")).unwrap_or_default());
         }
         match plan {

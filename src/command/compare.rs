@@ -14,7 +14,7 @@ use crate::observe::nearest;
 use crate::predicate::ConditionError;
 use crate::report::compare as report;
 use crate::scenario::compare::{Candidate, Comparison, Experiment, Grid, Sample};
-use crate::scenario::{MAX_GRID_RUNS, MAX_PROBLEMS_SHOWN, Override, Plan, Problem, ScenarioErrors};
+use crate::scenario::{MAX_GRID_RUNS, MAX_PROBLEMS_SHOWN, Override, Problem, Scenario, ScenarioErrors};
 use crate::session::rerun::Pinned;
 use crate::session::scheduling::scheduling_changes;
 use crate::session::scheduling::{POLICIES, blocking_order, named_order, order_of, score_line, unknown_order};
@@ -38,7 +38,7 @@ pub fn compare(args: &CompareArgs) -> u8 {
 /// What is run with each seed and policy.
 enum Subject {
     /// The scenario at each point of the grid.
-    Plans(Vec<Plan>),
+    Plans(Vec<Scenario>),
     Session(Box<Experiment>),
 }
 
@@ -155,7 +155,7 @@ fn run(args: &CompareArgs) -> Result<u8, String> {
 }
 
 /// The `--policy` arguments, or their default.
-fn policy_arguments(args: &CompareArgs, plan: &Plan) -> Vec<String> {
+fn policy_arguments(args: &CompareArgs, plan: &Scenario) -> Vec<String> {
     if !args.policies.is_empty() {
         return args.policies.clone();
     }
@@ -166,7 +166,7 @@ fn policy_arguments(args: &CompareArgs, plan: &Plan) -> Vec<String> {
 }
 
 /// The scenario at each point of the grid. All are checked before the first run.
-fn plans(args: &CompareArgs, grid: &Grid) -> Result<Vec<Plan>, String> {
+fn plans(args: &CompareArgs, grid: &Grid) -> Result<Vec<Scenario>, String> {
     let (source, fixed) = (scenarios::find(&args.file)?, args.overrides.with_strict(args.strict));
     let plan = |point| {
         let varied = grid.overrides(point);
@@ -311,7 +311,7 @@ fn expression_file<T>(path: &str, label: &str, parse: impl Fn(&str) -> Result<T,
     })
 }
 
-fn warn_of_policy_steps(plans: &[Plan], policies: &[String]) {
+fn warn_of_policy_steps(plans: &[Scenario], policies: &[String]) {
     let steps = plans.iter().flat_map(|plan| &plan.steps).filter(|_| !policies.is_empty());
     let changes = steps.flat_map(|step| scheduling_changes(&step.run).into_iter().map(|command| (step.at, command)));
     for (at, command) in changes.collect::<BTreeSet<_>>() {

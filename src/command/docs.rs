@@ -21,22 +21,17 @@ const REFERENCES: &[Reference] = &[
     ("limits", "Size and time limits", limits),
 ];
 
-/// Pages with their other names: those of earlier releases, and the subcommands that they describe.
+/// Pages with the subcommands and topics that they describe.
 const ALIASES: &[(&str, &[&str])] = &[
     ("terminal-ui", &["play", "shot"]),
     ("troubleshooting", &["why"]),
     ("learning", &["learn"]),
     ("incidents", &["incident"]),
     ("teaching", &["grading", "present", "grade"]),
-    ("authoring", &["writing-lessons", "lesson"]),
-    ("scenarios", &["randomness", "chance", "new", "run", "check"]),
-    ("rust-tests", &["library"]),
-    ("drill-automation", &["drill-ci"]),
+    ("authoring", &["lesson"]),
+    ("scenarios", &["new", "run", "check"]),
     ("ci", &["sweep", "merge"]),
     ("serve", &["ctl"]),
-    ("compare", &["policies", "experiments"]),
-    ("workloads", &["traces"]),
-    ("load", &["autoscaling"]),
 ];
 
 const DETAILS: &str = "reference/";

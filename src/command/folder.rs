@@ -2,14 +2,10 @@
 
 mod git;
 
-use super::input::{escapes, read};
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::i18n::{Text, t};
-use crate::scenario::MAX_FILES;
-use crate::session::folder::{
-    Budget, FOLDER_BYTES, IGNORE_FILE, IgnoreRules, Item, Listing, Repository, Root, Source, select,
-};
-use std::fs::DirEntry;
+use crate::real_files::{self, relative};
+use crate::session::folder::{Budget, IGNORE_FILE, IgnoreRules, Listing, Repository, Root, Source, select};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
@@ -18,27 +14,7 @@ struct RealFolder(PathBuf);
 
 impl RealFolder {
     fn open(path: &Path) -> Result<Self, String> {
-        let canonical = path.read_dir().and_then(|_| path.canonicalize());
-        canonical.map(Self).map_err(|error| format!("cannot be read: {error}"))
-    }
-
-    fn item(&self, entry: &DirEntry) -> Item {
-        let path = entry.path();
-        let is_link = path.is_symlink();
-        if entry.file_name().to_str().is_none_or(|name| name.contains('\n')) {
-            return Item::Unsupported("has a line break or invalid UTF-8 in its name; rename it");
-        }
-        if is_link && (path.is_dir() || escapes(&self.0, &path)) {
-            return Item::Unsupported("links to a folder or to a file outside; replace the link with a copy");
-        }
-        match path.metadata() {
-            Ok(found) if found.is_dir() => Item::Folder,
-            Ok(found) if found.is_file() => {
-                let target = is_link.then(|| relative(&self.0, &path.canonicalize().unwrap_or_default()));
-                Item::File { size: found.len(), target: target.map(|path| path.trim_end_matches('/').to_owned()) }
-            }
-            _ => Item::Unsupported("is not a regular file; remove it"),
-        }
+        real_files::open(path).map(Self)
     }
 
     fn inherited_rules(&self) -> IgnoreRules {
@@ -83,12 +59,7 @@ pub fn is_private(folder: &Path, name: &str) -> bool {
 
 impl Source for RealFolder {
     fn list(&mut self, folder: &str) -> Option<Listing> {
-        let mut listing = Listing::new();
-        for entry in self.0.join(folder).read_dir().ok()? {
-            let entry = entry.ok()?;
-            listing.insert(entry.file_name().display().to_string(), self.item(&entry));
-        }
-        Some(listing)
+        real_files::list(&self.0, folder)
     }
 
     fn read(&mut self, path: &str, limit: u64) -> Option<Vec<u8>> {
@@ -117,11 +88,6 @@ fn read_start(path: &Path, limit: u64) -> Option<Vec<u8>> {
     Some(content)
 }
 
-/// The names that lead from `base` to `path`, each followed by `/`.
-fn relative(base: &Path, path: &Path) -> String {
-    path.strip_prefix(base).unwrap_or(path).iter().map(|name| name.to_string_lossy() + "/").collect()
-}
-
 /// Packs what a lab gets of a folder, with notes for the user. `mount` is its path on the hosts, if that is known.
 pub fn import(path: &Path, mount: Option<&str>, budget: &mut Budget) -> Result<(Vec<u8>, Vec<Text>), String> {
     let mut folder = RealFolder::open(path)?;
@@ -129,37 +95,4 @@ pub fn import(path: &Path, mount: Option<&str>, budget: &mut Budget) -> Result<(
     let selection = select(&mut folder, root, budget);
     let notes = selection.notes(mount.unwrap_or(&path.to_string_lossy()));
     Ok((selection.pack(), notes.into_iter().map(|message| t!(assume_notice, message)).collect()))
-}
-
-/// Reads every file except those in `.git`, sorted by path. A scenario's verdict must not depend on ignore rules.
-pub fn read_all(path: &Path) -> Result<Vec<(String, Vec<u8>)>, String> {
-    let mut folder = RealFolder::open(path)?;
-    let mut files = Vec::new();
-    let mut pending = vec![String::new()];
-    let (mut count, mut bytes) = (0, 0);
-    while let Some(prefix) = pending.pop() {
-        let listing = folder.list(&prefix).ok_or_else(|| refusal(&prefix, "cannot be read; check its permissions"))?;
-        for (name, item) in listing.into_iter().filter(|(name, _)| name != ".git") {
-            let name = format!("{prefix}{name}");
-            match item {
-                Item::Folder => pending.push(name + "/"),
-                Item::Unsupported(problem) => return Err(refusal(&name, problem)),
-                Item::File { size, .. } => {
-                    let content = read(&path.join(&name), SCENARIO_FILE_BYTES).map_err(|it| refusal(&name, &it))?;
-                    files.push((name, content));
-                    bytes += size;
-                }
-            }
-            count += 1;
-            if count > MAX_FILES || bytes > FOLDER_BYTES {
-                return Err(format!("is too large: the limit is {MAX_FILES} files and {FOLDER_BYTES} bytes"));
-            }
-        }
-    }
-    files.sort();
-    Ok(files)
-}
-
-fn refusal(name: &str, problem: &str) -> String {
-    format!("contains {name:?}, which {problem}")
 }

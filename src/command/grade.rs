@@ -3,7 +3,7 @@
 mod files;
 mod worker;
 
-use super::{input, lesson, output, write};
+use super::{lesson, output, write};
 use crate::args::GradeArgs;
 use crate::i18n::Locale;
 use crate::lesson::grade::{Attempt, Class, GradeColumn, Outcome, Roster, Skipped, class, marks};
@@ -75,7 +75,8 @@ pub fn grade(args: &GradeArgs) -> u8 {
 /// Reads `--roster`, and says how it was understood.
 fn read_roster(args: &GradeArgs) -> Result<Option<Roster>, String> {
     let Some(path) = &args.roster else { return Ok(None) };
-    let roster = input::read(path, MAX_ROSTER_BYTES).and_then(|bytes| Roster::parse(&bytes, args.id_column.as_deref()));
+    let roster = crate::real_files::read(path, MAX_ROSTER_BYTES)
+        .and_then(|bytes| Roster::parse(&bytes, args.id_column.as_deref()));
     let roster = roster.map_err(|problem| format!("{}: {problem}", path.display()))?;
     errln!("{}: {}", path.display(), roster.summary().render(locale(args)));
     Ok(Some(roster))
@@ -103,7 +104,7 @@ fn write_gradebook(
     let export = column.fill(course, attempts, args.lesson.as_deref(), args.score.unwrap_or_default());
     let export = export.map_err(|problem| problem.render(locale(args)))?;
     let exists = path.is_file() && !is_stream(path);
-    let differs = exists && !input::read(path, MAX_ROSTER_BYTES).is_ok_and(|old| old == export.bytes);
+    let differs = exists && !crate::real_files::read(path, MAX_ROSTER_BYTES).is_ok_and(|old| old == export.bytes);
     let backup = differs.then(|| output::back_up(path)).transpose()?;
     write_atomically(path, &export.bytes, Access::Default).map_err(output::write_error)?;
     export.notes.iter().for_each(|note| errln!("{}: {}", path.display(), note.render(locale(args))));

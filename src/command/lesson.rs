@@ -93,7 +93,7 @@ fn collect(course: &Path, folder: &Path, prefix: &str, sources: &mut Sources, un
     for entry in entries.flatten() {
         let Ok(name) = entry.file_name().into_string() else { continue };
         let (path, display_path) = (entry.path(), format!("{prefix}{name}"));
-        if super::input::escapes(course, &path) {
+        if crate::real_files::escapes(course, &path) {
             errln!("{}: skipped, because it links outside the course folder", path.display());
         } else if path.is_dir() {
             if prefix.matches('/').count() < 4 && !name.starts_with('.') {

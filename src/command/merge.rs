@@ -6,7 +6,7 @@ use crate::args::MergeArgs;
 use crate::report::Summary;
 use crate::report::sweep::SeedSelection;
 use crate::scenario::sweep::{Origin, Seeds, Shard};
-use crate::scenario::{Override, Plan};
+use crate::scenario::{Override, Scenario};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -63,13 +63,13 @@ fn try_merge(args: &MergeArgs, destinations: &Destinations) -> Result<u8, String
     for (index, summary) in summaries.iter().enumerate() {
         destinations.print(summary, index == 0, &|| summary.to_text());
     }
-    let plans: Vec<Plan> = summaries.iter().filter(|_| args.report.is_some()).filter_map(find_plan).collect();
+    let plans: Vec<Scenario> = summaries.iter().filter(|_| args.report.is_some()).filter_map(find_plan).collect();
     destinations.print_totals(&[], &summaries);
     Ok(destinations.finish(&summaries, &plans, &|| sweep_json(&summaries)).unwrap_or(2))
 }
 
 /// The scenario behind a summary, if it is on this machine. Only the HTML timeline needs it.
-fn find_plan(summary: &Summary) -> Option<Plan> {
+fn find_plan(summary: &Summary) -> Option<Scenario> {
     let (file, set) = summary.source();
     let overrides: Vec<Override> = set.iter().map(|text| text.parse().ok()).collect::<Option<_>>()?;
     let path = Some(Path::new(file)).filter(|path| !crate::session::path::is_stream(path))?;

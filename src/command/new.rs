@@ -4,7 +4,7 @@ use super::input::read_recording;
 use super::output;
 use super::scenarios::{Source, is_recording_file, names};
 use crate::args::NewArgs;
-use crate::scenario::{Plan, write};
+use crate::scenario::{Scenario, write};
 use crate::session::Session;
 use crate::session::folder::confidential::confidential_texts;
 use std::cell::RefCell;
@@ -89,7 +89,7 @@ fn copies(path: &Path, name: &str, from: Option<&Path>) -> Result<Vec<NewFile>, 
         traces.borrow_mut().insert(name.to_owned());
         source.as_ref().ok_or("is not built in")?.trace(name)
     };
-    let plan = Plan::parse_with(&shown, &text, &[], &read_trace).map_err(|errors| errors.render())?;
+    let plan = Scenario::parse_with(&shown, &text, &[], &read_trace).map_err(|errors| errors.render())?;
     let mut files = vec![NewFile { path: path.to_owned(), text, is_confidential: false }];
     let Some(source) = &source else { return Ok(files) };
     let mut texts = BTreeMap::new();

@@ -3,9 +3,10 @@
 //! A file is replaced silently only by a newer version of itself. Otherwise the write is refused, or the old content is
 //! kept as `NAME~`, `NAME~2` and so on. Errors are worded to follow the file name.
 
-use super::input::{read, real_path};
+use super::input::real_path;
 use super::saving;
 use crate::i18n::{Text, t};
+use crate::real_files::read;
 use crate::scenario;
 use crate::session::folder::{confidential, name_list};
 use crate::session::path::{Access, is_stream, write_atomically};

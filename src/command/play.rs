@@ -8,7 +8,7 @@ use crate::args::{ClusterArgs, PlayArgs, PresentArgs};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{Claim, LessonPresenter};
-use crate::scenario::{Override, Plan};
+use crate::scenario::{Override, Scenario};
 use crate::session::{Recording, Timeline};
 use crate::store::{Entry, Group};
 use crate::tui::{Lab, questions};
@@ -160,7 +160,7 @@ pub fn go_to(timeline: &mut Timeline, at: Option<Duration>) -> bool {
 pub enum Commentary {
     None,
     Lesson(Box<LessonPresenter>),
-    Scenario(Box<Plan>),
+    Scenario(Box<Scenario>),
 }
 
 impl Commentary {

@@ -4,7 +4,7 @@ use super::github;
 use super::output;
 use crate::args::TestArgs;
 use crate::report::{Summary, ci, html};
-use crate::scenario::Plan;
+use crate::scenario::Scenario;
 use std::path::{Path, PathBuf};
 
 /// Where the results go.
@@ -100,7 +100,7 @@ impl Destinations<'_> {
     }
 
     /// Writes the reports. Returns the worst exit status of the scenarios, or `None` if a report cannot be written.
-    pub fn finish(&self, summaries: &[Summary], plans: &[Plan], json: &dyn Fn() -> String) -> Option<u8> {
+    pub fn finish(&self, summaries: &[Summary], plans: &[Scenario], json: &dyn Fn() -> String) -> Option<u8> {
         let written = self.write(json, &|| ci::junit(summaries), &|| html(summaries, plans));
         github::summarise(&|| ci::github_summary(summaries));
         let statuses = summaries.iter().map(Summary::exit_status);

@@ -6,7 +6,7 @@ use super::workers::Progress;
 use super::{artifacts, scenarios, write};
 use crate::args::{RunArgs, TestArgs};
 use crate::report::{RunReport, trace_lines};
-use crate::scenario::run::{Execution, Options};
+use crate::scenario::run::{Execution, RunOptions};
 use std::io::IsTerminal;
 
 /// Events between updates of the progress bar.
@@ -29,7 +29,7 @@ fn try_run(args: &RunArgs) -> Option<u8> {
         let mut progress = Progress::of_run(&plan.name, seconds(plan.duration.as_nanos()), args.test.quiet);
         // Only the full reports show the trace, and it does not change the run.
         let trace = !args.test.quiet || destinations.json.is_some() || args.trace.is_some();
-        let options = Options { seed: args.seed, trace, ..Options::default() };
+        let options = RunOptions { seed: args.seed, trace, ..RunOptions::default() };
         let mut recorder = tables.recorder(plan.duration);
         let mut execution = Execution::new(plan, &options);
         if !args.test.quiet {
@@ -45,20 +45,19 @@ fn try_run(args: &RunArgs) -> Option<u8> {
         if let Some(recorder) = recorder {
             files.append(tables.rows(&[outcome.seed.to_string(), plan.name.clone()], recorder));
         }
-        plan.add_negative_control(&mut outcome);
-        let mut report = RunReport::new(plan, &overrides, &outcome);
-        report.summary.explain(plan);
+        let mut report = RunReport::judge(plan, &mut outcome);
         destinations.print(&report.summary, summaries.is_empty(), &|| {
             let width = std::io::stdout().is_terminal().then(super::help_width);
             report.to_terminal_text(use_colour(), args.verbose, width)
         });
         if let Some(path) = &args.trace {
-            write(path, &trace_lines(&outcome)).then_some(())?;
+            write(path, &trace_lines(report.outcome)).then_some(())?;
         }
         if let Some(folder) = out {
-            artifacts::set_aside(folder, plan, &report.summary, &|seed| seed == outcome.seed)?;
+            let ran = report.outcome.seed;
+            artifacts::set_aside(folder, plan, &report.summary, &|seed| seed == ran)?;
             if report.summary.failing().next().is_some() {
-                let written = artifacts::write_seed(folder, plan, &overrides, outcome.seed);
+                let written = artifacts::write_seed(folder, plan, &overrides, ran);
                 written.map_err(|problem| errln!("{problem}")).ok()?;
             }
             if *shrink {

@@ -1,11 +1,11 @@
 //! Finds and loads scenarios: files, or the ones built into the program.
 
 use super::catalogue::{WHERE_LISTED, suggestion};
-use super::input::{escapes, read_text};
 use super::results::Destinations;
 use crate::args::TestArgs;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
-use crate::scenario::{Override, Plan};
+use crate::real_files::{ScenarioFolder, read_text};
+use crate::scenario::{Override, Scenario};
 use crate::session::shell::MAX_SHELL_BYTES;
 use crate::session::{MAX_RECORDING_BYTES, RECORDING_HEAD, Recording};
 use std::collections::BTreeSet;
@@ -98,7 +98,7 @@ pub fn read_script(path: &Path) -> Result<String, String> {
 pub struct Source {
     pub text: String,
     /// `None` for a built-in scenario.
-    folder: Option<PathBuf>,
+    folder: Option<ScenarioFolder>,
 }
 
 impl Source {
@@ -131,7 +131,7 @@ impl Source {
         if is_stack_file(path, &text) {
             return Err(not_toml(path));
         }
-        Ok(Self { text, folder: Some(path.parent().unwrap_or(Path::new(".")).to_owned()) })
+        Ok(Self { text, folder: Some(ScenarioFolder::of(path)) })
     }
 
     /// The description, without the cost of checking the whole scenario.
@@ -142,22 +142,15 @@ impl Source {
 
     /// Reads an entry of `[files]`. Each text comes with the suffix to add to its path: `/NAME` in a folder, else nothing.
     pub fn files(&self, name: &str) -> Result<Vec<(String, String)>, String> {
-        let inside = self.folder.as_ref().filter(|folder| !escapes(folder, &folder.join(name)));
-        let Some(folder) = inside.map(|folder| folder.join(name)).filter(|path| path.is_dir()) else {
-            return Ok(vec![(String::new(), self.file(name, SCENARIO_FILE_BYTES)?)]);
-        };
-        let files = super::folder::read_all(&folder)?.into_iter();
-        files
-            .map(|(path, content)| match String::from_utf8(content) {
-                Ok(text) => Ok((format!("/{path}"), text)),
-                Err(_) => Err(format!("contains {path:?}, which is not UTF-8 text; convert or remove it")),
-            })
-            .collect()
+        match &self.folder {
+            Some(folder) => folder.files(name),
+            None => Ok(vec![(String::new(), built_in_file(name)?)]),
+        }
     }
 
     /// Whether a file beside the scenario [is private](super::folder::is_private).
     pub fn is_private(&self, name: &str) -> bool {
-        self.folder.as_ref().is_some_and(|folder| super::folder::is_private(folder, name))
+        self.folder.as_ref().is_some_and(|folder| super::folder::is_private(folder.path(), name))
     }
 
     /// The contents of the private files in `[files]`.
@@ -177,23 +170,17 @@ impl Source {
 
     /// Reads a CSV file beside the scenario.
     pub fn trace(&self, name: &str) -> Result<String, String> {
-        self.file(name, crate::scenario::MAX_TRACE_BYTES)
-    }
-
-    fn file(&self, name: &str, limit: u64) -> Result<String, String> {
-        let Some(folder) = &self.folder else {
-            let found = super::embedded().folder("scenarios").find(|(path, _)| Path::new(path) == Path::new(name));
-            return found.map(|(_, text)| text.to_owned()).ok_or_else(|| "is not built in".into());
-        };
-        if escapes(folder, &folder.join(name)) {
-            return Err("links to a file outside the scenario's folder; move the scenario beside that file, or copy the file into the folder".into());
-        }
-        read_text(&folder.join(name), limit)
+        self.folder.as_ref().map_or_else(|| built_in_file(name), |folder| folder.trace(name))
     }
 }
 
+fn built_in_file(name: &str) -> Result<String, String> {
+    let found = super::embedded().folder("scenarios").find(|(path, _)| Path::new(path) == Path::new(name));
+    found.map(|(_, text)| text.to_owned()).ok_or_else(|| "is not built in".into())
+}
+
 /// Reads and checks a scenario. The error is ready to print.
-pub fn read(path: &Path, overrides: &[Override]) -> Result<Plan, String> {
+pub fn read(path: &Path, overrides: &[Override]) -> Result<Scenario, String> {
     parse(path, &find(path)?, overrides)
 }
 
@@ -203,27 +190,23 @@ pub fn find(path: &Path) -> Result<Source, String> {
 }
 
 /// Checks the scenario that was found at `path`, and reads its files. The error is ready to print.
-pub fn parse(path: &Path, source: &Source, overrides: &[Override]) -> Result<Plan, String> {
+pub fn parse(path: &Path, source: &Source, overrides: &[Override]) -> Result<Scenario, String> {
     let shown = path.display().to_string();
-    let parsed = Plan::parse_with(&shown, &source.text, overrides, &|name| source.trace(name));
+    let parsed = Scenario::parse_with(&shown, &source.text, overrides, &|name| source.trace(name));
     let mut plan = parsed.map_err(|errors| {
         if is_recording(&source.text) { format!("{shown}: {}\n", not_a_scenario(path)) } else { errors.render() }
     })?;
-    for (on_host, local) in std::mem::take(&mut plan.files) {
-        let files =
-            source.files(&local).map_err(|problem| format!("{shown}: [files] {on_host:?}: {local} {problem}\n"))?;
-        plan.files.extend(files.into_iter().map(|(suffix, text)| (format!("{on_host}{suffix}"), text)));
-    }
+    plan.read_files(|name| source.files(name)).map_err(|problem| format!("{shown}: {}\n", problem.message))?;
     Ok(plan)
 }
 
 /// Reads and checks a scenario, or prints what is wrong with it.
-pub fn load(path: &Path) -> Option<Plan> {
+pub fn load(path: &Path) -> Option<Scenario> {
     load_with(path, &[])
 }
 
 /// Like [`load`], with `--set` arguments.
-pub fn load_with(path: &Path, overrides: &[Override]) -> Option<Plan> {
+pub fn load_with(path: &Path, overrides: &[Override]) -> Option<Scenario> {
     read(path, overrides).map_err(|problem| err!("{problem}")).ok()
 }
 
@@ -254,7 +237,7 @@ pub fn find_in(folder: &Path, skip: Option<&Path>) -> Result<Vec<PathBuf>, Strin
 }
 
 /// The scenario and its traces, which no output may overwrite.
-pub fn input_files(scenario: &Path, plan: &Plan) -> Vec<PathBuf> {
+pub fn input_files(scenario: &Path, plan: &Scenario) -> Vec<PathBuf> {
     let workloads = plan.document().get("workload").and_then(toml::Value::as_array).into_iter().flatten();
     let traces = workloads.filter_map(|workload| workload.get("trace")?.as_str());
     let hosts = plan.document().get("cluster").and_then(|it| it.get("host")?.as_array()).into_iter().flatten();
@@ -263,7 +246,7 @@ pub fn input_files(scenario: &Path, plan: &Plan) -> Vec<PathBuf> {
 }
 
 /// Loads the scenarios of `run` or `sweep` and checks its output paths, or prints what is wrong.
-pub fn load_tests(args: &TestArgs, outputs: &[&Option<PathBuf>]) -> Option<Vec<Plan>> {
+pub fn load_tests(args: &TestArgs, outputs: &[&Option<PathBuf>]) -> Option<Vec<Scenario>> {
     let mut files = Vec::new();
     for path in &args.files {
         let found = if is_folder(path) { find_in(path, args.out.as_deref()) } else { Ok(vec![path.clone()]) };
@@ -274,7 +257,7 @@ pub fn load_tests(args: &TestArgs, outputs: &[&Option<PathBuf>]) -> Option<Vec<P
         }
         files.extend(found);
     }
-    let plans: Vec<Plan> = files.iter().map(|file| load_with(file, &args.settings())).collect::<Option<_>>()?;
+    let plans: Vec<Scenario> = files.iter().map(|file| load_with(file, &args.settings())).collect::<Option<_>>()?;
     let inputs: Vec<_> = files.iter().zip(&plans).flat_map(|(file, plan)| input_files(file, plan)).collect();
     Destinations::from(args).check(outputs, &inputs)?;
     super::artifacts::prepare(args.out.as_deref(), &plans)?;

@@ -8,7 +8,7 @@ use super::{artifacts, scenarios};
 use crate::args::SweepArgs;
 use crate::report::Summary;
 use crate::report::sweep::SeedSelection;
-use crate::scenario::Plan;
+use crate::scenario::Scenario;
 use crate::scenario::sweep::Trial;
 use journal::Journal;
 
@@ -61,7 +61,7 @@ fn try_sweep(args: &SweepArgs) -> Option<u8> {
     Some(status)
 }
 
-fn run_seeds(plan: &Plan, args: &SweepArgs, workers: &Workers, journal: &mut Journal) -> Result<Summary, String> {
+fn run_seeds(plan: &Scenario, args: &SweepArgs, workers: &Workers, journal: &mut Journal) -> Result<Summary, String> {
     let overrides = &args.test.settings();
     let mut summary = Summary::of_sweep(plan, overrides, SeedSelection { seeds: args.seeds, shard: args.shard });
     let folder_for = |trial: &Trial| args.test.out.as_ref().filter(|_| trial.ending.is_failure());

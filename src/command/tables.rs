@@ -5,7 +5,7 @@ use crate::engine::Duration;
 use crate::observe::reservations::Resource;
 use crate::report::tables::{headers, rows};
 use crate::scenario::tables::{Tables, default_interval, resources, resources_with};
-use crate::scenario::{MAX_SERIES_ROWS, MAX_TABLE_BYTES, Plan};
+use crate::scenario::{MAX_SERIES_ROWS, MAX_TABLE_BYTES, Scenario};
 use crate::swarm::world::WorldConfig;
 
 /// What is recorded of each run.
@@ -19,7 +19,7 @@ pub struct TableFiles([Option<String>; 2]);
 
 impl<'a> TableRequest<'a> {
     /// Fails if a time series would have too many rows.
-    pub fn new(args: &'a TableArgs, plans: &[Plan]) -> Result<Self, String> {
+    pub fn new(args: &'a TableArgs, plans: &[Scenario]) -> Result<Self, String> {
         let longest = plans.iter().map(|plan| plan.duration).max().unwrap_or_default();
         Self::checked(args, resources(plans), longest)
     }

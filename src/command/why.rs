@@ -6,7 +6,7 @@ use crate::command::scenarios::load_with;
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::report::{escaped, shell_word};
-use crate::scenario::run::Options;
+use crate::scenario::run::RunOptions;
 use crate::session::{MAX_RECORDING_BYTES, Recording, Session, Timeline};
 use std::io::IsTerminal;
 use std::path::Path;
@@ -15,7 +15,7 @@ use std::path::Path;
 pub fn why(args: &WhyArgs) -> u8 {
     let recording = if super::is_scenario(&args.file) {
         let Some(plan) = load_with(&args.file, &args.overrides.set) else { return 2 };
-        let session = plan.run(&Options { seed: args.seed, ..Options::default() }).run.session;
+        let session = plan.run(&RunOptions { seed: args.seed, ..RunOptions::default() }).session;
         if args.at.is_none() {
             return print_explanation(args, &session);
         }

@@ -2,7 +2,7 @@
 
 use super::stack::Service;
 use super::{Options, ReadFile};
-use crate::scenario::{HostRole, HostSpec, Override, Plan, built_in_images};
+use crate::scenario::{HostRole, HostSpec, Override, Scenario, built_in_images};
 use crate::swarm::daemon::image::Catalogue;
 use crate::swarm::scheduler::Constraint;
 use serde_json::{Value, json};
@@ -307,12 +307,12 @@ fn check_size(managers: usize, nodes: usize) -> Result<(), String> {
 }
 
 /// Reads a scenario in which only `[cluster]` is required.
-fn parse(path: &str, text: &str) -> Result<Plan, String> {
+fn parse(path: &str, text: &str) -> Result<Scenario, String> {
     let present: toml::Table = text.parse().unwrap_or_default();
     let defaults = [("format", "1"), ("name", "cluster"), ("duration", "1m")];
     let missing = defaults.iter().filter(|(key, _)| !present.contains_key(*key));
     let overrides: Vec<Override> = missing.filter_map(|(key, value)| format!("{key}={value}").parse().ok()).collect();
-    Plan::parse_with(path, text, &overrides, &|_| Err("is not used by a drill".into()))
+    Scenario::parse_with(path, text, &overrides, &|_| Err("is not used by a drill".into()))
         .map_err(|errors| errors.render())
 }
 

@@ -11,7 +11,7 @@ use super::stack::{Service, Stack};
 use super::{images, labels, traffic};
 use crate::engine::Duration;
 use crate::report::shell_word;
-use crate::scenario::Plan;
+use crate::scenario::Scenario;
 use crate::session::REBOOT_OUTAGE;
 use crate::swarm::api::UpdateConfig;
 use crate::swarm::filesystem::STAND_INS;
@@ -344,7 +344,7 @@ impl<'a> Setup<'a> {
         let deployed: Arc<[Service]> = stacks.iter().rev().flat_map(|stack| stack.services.clone()).collect();
         let tail = format!("{}\n{}", cluster.toml, images::tables(cluster, &deployed));
         let text = scenario("deployment", ready, [&head, "", &tail]);
-        let mut plan = Plan::parse("the generated scenario", &text).map_err(|errors| errors.render())?;
+        let mut plan = Scenario::parse("the generated scenario", &text).map_err(|errors| errors.render())?;
         plan.files = files().map(|(path, content)| (path.clone(), content.clone())).collect();
         let (deployment, reaction_time) = (Arc::new(Deployment::new(plan)), reaction_time(stacks[stacks.len() - 1]));
         Ok(Self { cluster, head, tail, start, deployed, deployment, reaction_time })

@@ -5,8 +5,8 @@ use super::experiment::{Experiment, Kind, Step};
 use super::measure::{Measurement, Meter, POLL_INTERVAL};
 use super::routes;
 use crate::engine::{Duration, Time};
-use crate::scenario::Plan;
-use crate::scenario::run::{Execution, Options, Run};
+use crate::scenario::Scenario;
+use crate::scenario::run::{Execution, Run, RunOptions};
 use crate::session::{Session, Stop, TerminalId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -23,7 +23,7 @@ type Deployed = (Session, Option<String>);
 
 /// The first part of the scenarios, which the experiments of a drill have in common.
 pub(super) struct Deployment {
-    plan: Plan,
+    plan: Scenario,
     sessions: Mutex<BTreeMap<u64, Deployed>>,
     /// The same deployment, if the code in some images handles its stop signal.
     variants: Mutex<BTreeMap<BTreeSet<String>, Arc<Self>>>,
@@ -36,7 +36,7 @@ impl fmt::Debug for Deployment {
 }
 
 impl Deployment {
-    pub fn new(plan: Plan) -> Self {
+    pub fn new(plan: Scenario) -> Self {
         Self { plan, sessions: Mutex::default(), variants: Mutex::default() }
     }
 
@@ -49,8 +49,9 @@ impl Deployment {
     }
 
     fn run(&self, seed: u64, observer: &mut dyn FnMut(&Session)) -> Deployed {
-        let execution = Execution::new(&self.plan, &Options { seed: Some(seed), trace: false, ..Options::default() });
-        let run = execution.finish_sampled(POLL_INTERVAL, observer).run;
+        let execution =
+            Execution::new(&self.plan, &RunOptions { seed: Some(seed), trace: false, ..RunOptions::default() });
+        let run = execution.finish_sampled(POLL_INTERVAL, observer);
         let error = self.error(&run);
         (run.session, error)
     }

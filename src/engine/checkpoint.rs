@@ -7,6 +7,7 @@ use super::time::Time;
 /// A world that can be cloned and replayed event by event.
 pub trait Replay: Clone {
     /// Handles one event (or the next recorded input). Returns false if none is left.
+    #[cfg(feature = "internals")]
     fn step(&mut self) -> bool;
     /// Number of events handled so far.
     fn number(&self) -> u64;
@@ -131,6 +132,7 @@ impl<W: Replay> Checkpoints<W> {
 
     /// Returns the world after `number` events, or at its end if that is earlier, by replaying from the nearest
     /// checkpoint. Returns `None` if no checkpoint is old enough.
+    #[cfg(feature = "internals")]
     pub fn seek(&self, number: u64) -> Option<W> {
         let mut world = self.nearest(number)?.clone();
         while world.number() < number && world.step() {}
@@ -138,6 +140,7 @@ impl<W: Replay> Checkpoints<W> {
     }
 
     /// Returns the world after all events up to and including time `t`, or `None` if no checkpoint is old enough.
+    #[cfg(feature = "internals")]
     pub fn seek_time(&self, t: Time) -> Option<W> {
         let at = self.entries.partition_point(|c| c.world.now() <= t);
         let nearest = &self.entries[at.checked_sub(1)?];
@@ -164,13 +167,9 @@ impl<W: Replay> Checkpoints<W> {
     }
 
     /// Number of checkpoints.
+    #[cfg(feature = "internals")]
     pub fn len(&self) -> usize {
         self.entries.len()
-    }
-
-    /// Whether there are no checkpoints.
-    pub fn is_empty(&self) -> bool {
-        self.entries.is_empty()
     }
 
     /// Total size in bytes.

@@ -49,11 +49,6 @@ impl Fingerprint {
     pub const fn as_u64(self) -> u64 {
         self.0
     }
-
-    /// The inverse of [`Fingerprint::as_u64`].
-    pub const fn from_u64(state: u64) -> Fingerprint {
-        Fingerprint(state)
-    }
 }
 
 impl Default for Fingerprint {

@@ -2,6 +2,21 @@
 //!
 //! The kernel orders events and the world interprets them. Payloads are stored in a separate slab, so queue entries
 //! stay small and a clone copies only a few contiguous buffers.
+//!
+//! ```
+//! use swarmlab::internals::engine::{Duration, Kernel, Limits, QueueKind, Time};
+//!
+//! let mut kernel = Kernel::new(Time::ZERO, QueueKind::default(), Limits::default());
+//! kernel.schedule_in(Duration::from_secs(2), "second");
+//! let first = kernel.schedule_in(Duration::from_secs(1), "first");
+//!
+//! let fired = kernel.pop().unwrap();
+//! assert_eq!((fired.id, fired.event), (first, "first"));
+//! kernel.schedule_in(Duration::from_secs(5), "caused by the first");
+//! assert_eq!(kernel.pop().unwrap().event, "second");
+//! assert_eq!(kernel.pop().unwrap().cause, first);
+//! assert_eq!(kernel.now(), Time::ZERO + Duration::from_secs(6));
+//! ```
 
 use std::fmt;
 use std::hash::Hash;

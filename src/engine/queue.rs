@@ -52,10 +52,6 @@ pub trait EventQueue: Clone {
     fn each(&self, visit: impl FnMut(Entry));
     /// Number of entries.
     fn len(&self) -> usize;
-    /// Whether the queue is empty.
-    fn is_empty(&self) -> bool {
-        self.len() == 0
-    }
     /// Approximate size in bytes.
     fn weight(&self) -> usize;
 }
@@ -201,7 +197,7 @@ mod tests {
         for _ in 0..=model.len() {
             pop(&mut heap, &mut wheel, &mut model, &mut now);
         }
-        assert!(heap.is_empty() && wheel.is_empty());
+        assert_eq!((heap.len(), wheel.len()), (0, 0));
     }
 
     proptest! {

@@ -211,11 +211,6 @@ impl<R: Clone> Trace<R> {
         self.len
     }
 
-    /// Whether the trace holds no records.
-    pub fn is_empty(&self) -> bool {
-        self.len == 0
-    }
-
     /// How many records have ever been pushed.
     pub fn pushed(&self) -> u64 {
         self.pushed
@@ -267,15 +262,6 @@ impl<R: Clone> Trace<R> {
         self.of(event).next()
     }
 
-    /// The chain of causes from `event` to the root, as the first record of each event. A cause without a retained
-    /// record is replaced by the nearest notable cause.
-    pub fn causes(&self, event: EventId) -> impl Iterator<Item = &Record<R>> {
-        std::iter::successors(self.get(event), |record| {
-            let lookup = |id: EventId| if id == EventId::ROOT { None } else { self.get(id) };
-            lookup(record.cause).or_else(|| lookup(record.landmark))
-        })
-    }
-
     /// Approximate size in bytes, including shared chunks but not heap data owned by records.
     pub fn weight(&self) -> usize {
         self.len * size_of::<Record<R>>()
@@ -322,16 +308,6 @@ mod tests {
     }
 
     #[test]
-    fn cause_chain_reaches_the_root() {
-        let trace = chain(20_000, 10, 2, 2048);
-        let causes: Vec<_> = trace.causes(EventId(20_000)).map(|r| r.event.0).collect();
-        assert_eq!(causes.first(), Some(&20_000));
-        assert_eq!(causes.last(), Some(&10), "the oldest notable one");
-        assert!(causes.windows(2).all(|w| w[1] < w[0]));
-        assert_eq!(causes[1], 19_999);
-    }
-
-    #[test]
     fn since_returns_records_after_the_mark() {
         let mut trace = chain(10_000, 3, 1, 3000);
         let mark = trace.mark();
@@ -353,7 +329,7 @@ mod tests {
         trace.switch(false);
         let origin = Origin { event: EventId(1), cause: EventId::ROOT, landmark: EventId::ROOT, at: Time::ZERO };
         assert!(!trace.push(origin, 1));
-        assert!(trace.is_empty() && trace.mark() == Mark(0));
+        assert_eq!((trace.len(), trace.mark()), (0, Mark(0)));
     }
 
     #[test]

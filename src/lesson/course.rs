@@ -19,8 +19,6 @@ use std::sync::Arc;
 pub struct Course {
     /// The lessons in their order.
     pub lessons: Vec<Entry>,
-    /// Learning paths: subsets of the lessons.
-    pub paths: Vec<Path>,
     /// The scoring rules.
     pub points: Points,
     /// Common misconceptions, by id.
@@ -36,23 +34,10 @@ pub struct Entry {
     pub id: String,
     /// Its folder: `06-node-failure`.
     pub folder: String,
-    /// The ids of its prerequisites.
-    pub needs: Vec<String>,
     /// The lesson, or `None` if it is missing or invalid.
     pub lesson: Option<Arc<Lesson>>,
     /// Its text in each language.
     pub words: BTreeMap<Language, Arc<LessonText>>,
-}
-
-/// A learning path: a subset of the lessons.
-#[derive(Clone, Debug)]
-pub struct Path {
-    /// Its id.
-    pub id: String,
-    /// Its name in each language.
-    pub title: BTreeMap<Language, String>,
-    /// The ids of its lessons.
-    pub lessons: Vec<String>,
 }
 
 /// The scoring rules. Wrong predictions score the same as right ones, so that students answer honestly.
@@ -83,8 +68,10 @@ pub struct Misconception {
 #[derive(Clone, Debug)]
 pub struct Term {
     /// The term in each language.
+    #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "a test compares it with the manual"))]
     pub name: BTreeMap<Language, String>,
     /// Its definition in each language; may be empty.
+    #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "a test compares it with the manual"))]
     pub about: BTreeMap<Language, String>,
     /// Lowercase synonyms that lessons must not use. A trailing `*` matches a prefix.
     pub avoid: Vec<String>,
@@ -358,7 +345,6 @@ fn course(file: &File, top: &Table) -> Course {
             course.lessons.push(Entry {
                 folder: format!("{:02}-{}", course.lessons.len() + 1, id.text),
                 id: id.text,
-                needs: needs.into_iter().map(|need| need.text).collect(),
                 lesson: None,
                 words: BTreeMap::new(),
             });
@@ -370,9 +356,9 @@ fn course(file: &File, top: &Table) -> Course {
         for lesson in lessons.iter().filter(|lesson| !course.lessons.iter().any(|entry| entry.id == lesson.text)) {
             file.problem(Problem::new(lesson.span, format!("unknown lesson {:?}", lesson.text)).label("not defined"));
         }
-        if let Some(id) = id(file, &table, "id = \"operator\"") {
-            let lessons = lessons.into_iter().map(|lesson| lesson.text).collect();
-            course.paths.push(Path { id: id.text, title: by_language(&languages(&table)), lessons });
+        // A path is a guide for the course's authors, so it is only checked.
+        if id(file, &table, "id = \"operator\"").is_some() {
+            languages(&table);
         }
         table.done();
     }

@@ -5,9 +5,8 @@ mod recorded;
 mod rehearsal;
 mod script;
 
-use super::{Language, Lesson};
+use super::Lesson;
 use crate::i18n::{Locale, Text, t};
-use crate::session::Recording;
 pub use recorded::Draft;
 use std::fmt::Write;
 
@@ -33,11 +32,6 @@ check = 'ran("docker node ls")'
 /// The `lesson.toml` of a new lesson.
 pub fn skeleton(id: &str) -> String {
     format!("format = 1\nid = \"{id}\"\nrevision = 1\n{SKELETON}")
-}
-
-/// Like [`placeholders`], for a [`Language`].
-pub fn words(lesson: &Lesson, language: Language) -> String {
-    placeholders(lesson, language.into())
 }
 
 /// The text file of a draft, with a placeholder for every required text.
@@ -69,13 +63,4 @@ pub fn placeholders(lesson: &Lesson, locale: Locale) -> String {
         }
     }
     out
-}
-
-/// Like [`Draft::of_recording`], but returns only the `lesson.toml`.
-///
-/// # Errors
-///
-/// As [`Draft::of_recording`].
-pub fn from_recording(recording: &Recording, id: &str) -> Result<String, String> {
-    Draft::of_recording(recording, id).map(|draft| draft.text)
 }

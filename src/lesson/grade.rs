@@ -23,7 +23,7 @@ mod table;
 mod trials;
 
 use super::progress::is_right;
-use super::{Answer, Course, Flow, Lesson, Phase, Points, Sources};
+use super::{Answer, Flow, Lesson, Phase, Points};
 use crate::engine::{Fingerprint, Time};
 use serde::{Deserialize, Serialize};
 
@@ -135,26 +135,11 @@ pub fn personal_seed(student: &str, lesson: &str) -> u64 {
     bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)) >> 2
 }
 
-/// Grades a class's recordings, given with the students' names. With `personal`, each must use its student's personal
-/// seed.
-pub fn grade_all(course: &Course, recordings: &[(String, Result<String, String>)], personal: bool) -> Vec<Grade> {
-    let graded = recordings.iter().map(|(student, text)| match text {
-        Ok(text) => grade(course, student, text, personal),
-        Err(problem) => Grade::ungraded(student, "", Outcome::Unknown(problem.clone())),
-    });
-    graded.collect()
-}
-
 impl Grade {
     fn ungraded(student: &str, lesson: &str, outcome: Outcome) -> Self {
         let (student, lesson) = (student.to_owned(), lesson.to_owned());
         Self { student, lesson, outcome, points: 0, most: 0, steps: Vec::new(), fingerprint: None }
     }
-}
-
-/// Grades one recording against the current revision of its lesson. [`Grader`] also uses archived revisions.
-pub fn grade(course: &Course, student: &str, text: &str, personal: bool) -> Grade {
-    Grader { personal, ..Grader::new(course, &Sources::new()) }.grade(student, text).grade
 }
 
 /// Scores a student's progress through a lesson.

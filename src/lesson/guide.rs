@@ -8,7 +8,7 @@ use super::{Flow, Follower, Lesson, Line, Phase};
 use crate::engine::limits::MAX_DURATION;
 use crate::engine::{Duration, Time};
 use crate::observe::WorldView;
-use crate::scenario::run::{Options, data_centre};
+use crate::scenario::run::RunOptions;
 use crate::session::Directive;
 use crate::session::{EnterOutcome, Entry, Session, Stop, TerminalId, Timeline, TravelError};
 use std::sync::Arc;
@@ -61,7 +61,7 @@ impl Guide {
         width: Option<u16>,
         model: Option<&str>,
     ) -> Result<(Timeline, Self), String> {
-        let mut config = data_centre(&lesson.start, &Options { seed, ..Options::default() });
+        let mut config = lesson.start.config_with(&RunOptions { seed, ..RunOptions::default() });
         // Close the image catalogue, so that a mistyped image name fails.
         config.catalogue.close();
         let mut session = Session::new(&config);

@@ -115,6 +115,7 @@ impl Request {
     ///
     /// # Errors
     /// The catalogue has no such incident.
+    #[cfg(feature = "internals")]
     pub fn causes(&self, catalogue: &Catalogue, seed: u64) -> Result<Vec<String>, String> {
         let draw = generate::Draw::new(catalogue, catalogue.revision(), self, seed)?;
         Ok(draw.causes.into_iter().map(|cause| cause.id).collect())
@@ -180,7 +181,6 @@ impl Exercise {
         let entry = Entry {
             id: incident.lesson.id.clone(),
             folder: String::new(),
-            needs: Vec::new(),
             lesson: Some(incident.lesson.clone()),
             words: BTreeMap::new(),
         };

@@ -19,8 +19,6 @@ pub enum Notice<'a> {
     Unknown(&'a str),
     /// The progress in a lesson, and whether the lesson has changed since.
     Progress(State, bool),
-    /// The first file is kept, and the attempt is recorded in the second.
-    NewRecording(&'a str, &'a str),
     /// The lesson with this number is saved, and this command resumes it.
     Saved(usize, &'a str),
     /// The incident is saved, and this command resumes it.
@@ -45,7 +43,6 @@ impl Notice<'_> {
                 };
                 if outdated { Text::join([state, t!(lesson_state_outdated)], ", ") } else { state }
             }
-            Self::NewRecording(old, new) => t!(lesson_new_recording, old, new),
             Self::Saved(number, command) => t!(lesson_saved, number, command),
             Self::IncidentSaved(command) => t!(incident_saved, command),
         };

@@ -5,7 +5,7 @@
 
 use super::input::{command_alias, other_layout};
 use super::suggestions::Suggestions;
-use super::{Flow, Guide, Language, LessonText, Line, PAGE, Phase, PredictionText, StepEvaluator, StepText, seat};
+use super::{Flow, Guide, LessonText, Line, PAGE, Phase, PredictionText, StepEvaluator, StepText, seat};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::session::{Timeline, is_known_line, is_read_only_line};
@@ -113,13 +113,8 @@ pub struct LessonPresenter {
 }
 
 impl LessonPresenter {
-    /// Creates a presenter for the lesson with this number.
-    pub fn new(guide: Guide, lesson_text: Arc<LessonText>, language: Language, number: usize) -> Self {
-        Self::localized(guide, lesson_text, language.into(), number)
-    }
-
     /// Like [`LessonPresenter::new`], for any locale.
-    pub fn localized(guide: Guide, lesson_text: Arc<LessonText>, locale: Locale, number: usize) -> Self {
+    pub fn new(guide: Guide, lesson_text: Arc<LessonText>, locale: Locale, number: usize) -> Self {
         let presented = (guide.flow.step_index(), guide.flow.phase());
         Self {
             guide,

@@ -114,19 +114,6 @@ impl Progress {
             saved.commands = commands;
         }
     }
-
-    /// Merges `other`, keeping the further progress for each lesson.
-    pub fn merge(&mut self, other: Self) {
-        for (id, theirs) in other.lessons {
-            let saved = self.lessons.entry(id).or_default();
-            if (theirs.revision, theirs.state, theirs.steps) > (saved.revision, saved.state, saved.steps) {
-                *saved = theirs;
-            }
-        }
-        for (key, value) in other.other {
-            self.other.entry(key).or_insert(value);
-        }
-    }
 }
 
 /// Whether an answer is the one option that came true.
@@ -144,15 +131,9 @@ mod tests {
     #[test]
     fn unknown_keys_are_preserved() {
         let text = "theme = \"dark\"\n\n[lessons.later]\nrevision = 9\nstate = \"done\"\nstars = 3\n";
-        let mut progress = Progress::parse(text).expect("it is one");
+        let progress = Progress::parse(text).expect("it is one");
         assert_eq!(progress.lessons["later"].state, State::Done);
         assert_eq!(Progress::parse(&progress.to_text()), Ok(progress.clone()));
         assert!(progress.to_text().contains("stars = 3") && progress.to_text().contains("theme"));
-        let mut other = Progress::default();
-        other.lessons.insert("later".into(), Record { revision: 9, state: State::Started, ..Record::default() });
-        other.lessons.insert("quorum".into(), Record { state: State::Started, ..Record::default() });
-        progress.merge(other);
-        assert_eq!(progress.lessons["later"].state, State::Done);
-        assert_eq!(progress.lessons["quorum"].state, State::Started);
     }
 }

@@ -129,7 +129,6 @@ impl Reader<'_, '_> {
             }
         }
         Lesson {
-            path: path.to_owned(),
             id,
             revision: revision.unwrap_or(1),
             minutes: minutes.unwrap_or(1),
@@ -345,6 +344,8 @@ impl Reader<'_, '_> {
         // The solution defaults to the suggested commands.
         let suggested = self.lines(&table, "do");
         let solution = if table.has("solution") { self.lines(&table, "solution") } else { suggested.clone() };
+        // `par` is a note for authors, so it is only checked.
+        table.number("par", 1, 100);
         let step = Step {
             id: id.map(|id| id.text).unwrap_or_default(),
             span: table.span,
@@ -357,7 +358,6 @@ impl Reader<'_, '_> {
             solution,
             wrong: self.lines(&table, "wrong"),
             challenge: table.bool("challenge").unwrap_or(false),
-            par: table.number("par", 1, 100).and_then(|par| u32::try_from(par).ok()),
             plain: table.bool("no_hint").unwrap_or(false),
             predictions,
         };

@@ -17,7 +17,9 @@ use crate::session::{EnterOutcome, Stop, Timeline};
 pub(crate) use detour::Scope;
 use failures::Failures;
 use std::sync::Arc;
-pub use stray::{DetourReport, Finding, Flaw, try_detours};
+#[cfg(feature = "internals")]
+pub use stray::Flaw;
+pub use stray::{DetourReport, Finding, try_detours};
 
 /// Number of additional seeds that a lesson must pass with.
 pub const SEEDS: u64 = 5;
@@ -29,6 +31,7 @@ const COMMAND_TIMEOUT: Duration = Duration::from_minutes(30);
 const QUOTED_LINES: usize = 8;
 
 /// Plays a lesson and returns its problems.
+#[cfg(feature = "internals")]
 pub fn validate(lesson: &Arc<Lesson>) -> Vec<Problem> {
     validate_and_watch(lesson, "").0
 }

@@ -142,18 +142,3 @@ pub(crate) fn message_text(message: &Message<Arc<Proposal>>) -> Text {
         MessageKind::TransferLeader => t!(rpc_transfer),
     }
 }
-
-/// An entry's content on one line, in English.
-pub fn summary_in_english(world: &World, entry: &Entry<Arc<Proposal>>) -> String {
-    summary(world, entry).to_string()
-}
-
-/// An entry's content and its replication status on each manager, in English.
-pub fn details_in_english(world: &World, index: Index) -> String {
-    details(world, index).to_string()
-}
-
-/// Describes a Raft message in English.
-pub fn message(message: &Message<Arc<Proposal>>) -> String {
-    message_text(message).to_string()
-}

@@ -13,31 +13,6 @@ pub(super) fn row<const N: usize>(cells: [&str; N]) -> Vec<Text> {
     cells.map(Text::from).to_vec()
 }
 
-/// The output of `look`, in English.
-pub fn summary(world: &World) -> String {
-    summary_text(world).to_string()
-}
-
-/// The output of `look raft`, in English.
-pub fn raft(world: &World) -> String {
-    raft_text(world).to_string()
-}
-
-/// The link and firewall part of `look net`, in English.
-pub fn net(world: &World) -> String {
-    net_text(world).to_string()
-}
-
-/// The output of `look time`, in English.
-pub fn time(world: &World) -> String {
-    time_text(world).to_string()
-}
-
-/// A link's latency, loss and MTU, in English.
-pub fn quality(spec: &LinkSpec) -> String {
-    quality_text(spec).to_string()
-}
-
 fn registry(world: &World) -> Text {
     let registry = &world.env.registry;
     let unreachable: Vec<&str> = registry.lost().map(|host| &**world.env.name(host)).collect();

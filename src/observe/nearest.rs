@@ -5,7 +5,7 @@
 /// The first name with the smallest edit distance to `word`, if that distance is small.
 ///
 /// ```
-/// use swarmlab::observe::nearest;
+/// use swarmlab::internals::observe::nearest;
 ///
 /// assert_eq!(nearest("replcias", ["image", "replicas", "running"]), Some("replicas"));
 /// assert_eq!(nearest("colour", ["image", "replicas", "running"]), None);

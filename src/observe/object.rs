@@ -262,11 +262,6 @@ impl ObjectList {
         }
     }
 
-    /// Whether the list is empty.
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
-    }
-
     /// The object at an index.
     pub fn at(&self, index: usize) -> Option<ObjectRef> {
         if index >= self.len() {

@@ -5,9 +5,8 @@
 
 pub(crate) use super::load_summary::load_text;
 use super::look::row;
-use super::why;
 use crate::engine::Duration;
-use crate::i18n::{Locale, Text, ToText, t};
+use crate::i18n::{Text, ToText, t};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
@@ -15,7 +14,6 @@ use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::network::view::NetworkView;
 use crate::swarm::world::dataplane::dns;
-use crate::swarm::world::load::Load;
 use crate::swarm::world::{DaemonState, Host, World};
 
 use std::net::Ipv4Addr;
@@ -30,11 +28,6 @@ fn endpoint_name(view: &NetworkView, endpoint: Endpoint) -> String {
     let name = record.and_then(|(_, record)| record.names.first());
     // Strip the task id.
     name.map_or_else(|| "?".into(), |name| name.rsplit_once('.').map_or(&**name, |(name, _)| name).to_owned())
-}
-
-/// The load balancer table of `look net`, in English.
-pub fn networks(world: &World) -> String {
-    networks_text(world).to_string()
 }
 
 /// Each node's load balancers, with the backends that the node knows of.
@@ -87,12 +80,7 @@ pub(crate) fn networks_text(world: &World) -> Text {
     Text::Joined(vec![t!(look_balancers).line(), Text::table(rows), more], "")
 }
 
-/// The origin of a request, in English.
-pub fn source_in_english(world: &World, source: RequestSource) -> String {
-    place_text(world, source).to_string()
-}
-
-pub(crate) fn place_text(world: &World, source: RequestSource) -> Text {
+pub fn place_text(world: &World, source: RequestSource) -> Text {
     match source {
         RequestSource::Outside => t!(request_outside),
         RequestSource::Host(host) => world.env.name(host).to_text(),
@@ -100,11 +88,6 @@ pub(crate) fn place_text(world: &World, source: RequestSource) -> Text {
             container_name(world, endpoint).unwrap_or_else(|| t!(request_removed_container))
         }
     }
-}
-
-/// The container that responded, and its host.
-pub fn answered_by(world: &World, endpoint: Endpoint) -> (String, Arc<str>) {
-    (source_in_english(world, RequestSource::Container(endpoint)), world.env.name(endpoint.host).clone())
 }
 
 pub(super) fn container_name(world: &World, endpoint: Endpoint) -> Option<Text> {
@@ -118,11 +101,6 @@ fn name_of(container: &Container) -> String {
 /// Truncates a duration to 10 µs, for display.
 pub fn readable(span: Duration) -> Duration {
     Duration::from_micros(span.as_nanos() / 10_000 * 10)
-}
-
-/// The outcome of a request, in English.
-pub fn outcome_in_english(outcome: &Outcome) -> &'static str {
-    outcome_text(outcome).interned(Locale::ENGLISH)
 }
 
 pub(crate) fn outcome_text(outcome: &Outcome) -> Text {
@@ -141,24 +119,9 @@ pub(crate) fn outcome_text(outcome: &Outcome) -> Text {
     }
 }
 
-/// `why request [NUMBER]`: the hop-by-hop path of a recent or pending request, and of the upstream requests that it
-/// caused.
-///
-/// # Errors
-///
-/// There is no such request.
-pub fn request(world: &World, number: Option<&str>) -> Result<String, String> {
-    why::rendered(why::explain_request(world, number), Locale::ENGLISH)
-}
-
 /// A short container id, for telling apart containers with the same name.
 pub(super) fn short_id(endpoint: Endpoint) -> String {
     endpoint.container.text()[..6].to_owned()
-}
-
-/// The summary that `load` prints, in English.
-pub fn load(world: &World, load: &Load) -> String {
-    load_text(world, load, true).to_string()
 }
 
 /// The result of a request to a host's port from outside the cluster.

@@ -17,7 +17,6 @@ mod rules;
 mod trials;
 
 pub(crate) use answer::diagnosis;
-pub(crate) use answer::layout::rendered;
 pub(crate) use base::context::Command;
 pub use base::explanation::{Error, Explanation, Fact};
 pub(crate) use base::question::{Abort, Question, Sandbox};
@@ -25,16 +24,4 @@ pub use base::scheduling::{RejectedNode, SchedulingDetails, TaskSelector, Unbloc
 pub(crate) use base::{explanation, focus};
 pub(crate) use chain::path::explain_request;
 pub(crate) use chain::verify;
-pub use chain::{event, request, service_named, task_named};
-
-use crate::i18n::Locale;
-use crate::swarm::world::World;
-
-/// Explains the state of a task (`web.3`, or its id), a service, a node or `leader` in English.
-///
-/// # Errors
-///
-/// The name is unknown, or the trace has no record of it.
-pub fn explain(world: &World, subject: &str, details: &SchedulingDetails) -> Result<String, String> {
-    rendered(Explanation::of(world, subject, details), Locale::ENGLISH)
-}
+pub use chain::{event, service_named, task_named};

@@ -10,7 +10,7 @@ use crate::engine::Time;
 use crate::engine::work;
 use crate::net::HostId;
 use crate::raft::Role;
-use crate::swarm::control;
+use crate::swarm::controlapi;
 use crate::swarm::daemon::ContainerState;
 use crate::swarm::daemon::engine;
 use crate::swarm::daemon::official::DEFAULT_PAGE_MARKER;
@@ -82,7 +82,7 @@ impl<'a> WorldView<'a> {
 
     fn service(service: &object::Service, state: &State) -> Service {
         work::charge(work::OBSERVED_OBJECT);
-        let counts = control::counts(service, state);
+        let counts = controlapi::counts(service, state);
         Service {
             name: service.name().clone(),
             id: text(service.id.text()),

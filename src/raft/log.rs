@@ -56,13 +56,9 @@ impl<D> Log<D> {
     }
 
     /// The number of entries held.
+    #[cfg(test)]
     pub fn len(&self) -> usize {
         (self.last.0 - self.base.0) as usize
-    }
-
-    /// Whether no entry is held.
-    pub fn is_empty(&self) -> bool {
-        self.last.0 == self.base.0
     }
 
     /// The term at an index. Known from `first_index - 1` to `last_index`, `None` elsewhere.

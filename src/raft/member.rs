@@ -73,7 +73,7 @@ pub struct Raft<D: Payload, T> {
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
     /// Replaces the timeout source and resamples the election timeout, unless the new value has already elapsed.
-    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
+    #[cfg(feature = "internals")]
     pub fn redraw(&mut self, timeouts: T) {
         self.timeouts = timeouts;
         let low = self.config.election_tick;
@@ -261,6 +261,7 @@ impl<D: Payload, T> Raft<D, T> {
     }
 
     /// The last index that is on the disk.
+    #[cfg(test)]
     pub fn stable(&self) -> Index {
         self.stable
     }
@@ -322,11 +323,13 @@ impl<D: Payload, T> Raft<D, T> {
     }
 
     /// The member that the leadership is being handed to, or [`NONE`].
+    #[cfg(test)]
     pub fn lead_transferee(&self) -> MemberId {
         self.lead_transferee
     }
 
     /// The index that must be applied before another configuration change may be proposed.
+    #[cfg(all(test, feature = "raft-differential"))]
     pub fn pending_conf_index(&self) -> Index {
         self.pending_conf_index
     }

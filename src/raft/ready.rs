@@ -14,6 +14,7 @@ use super::{Entry, HardState, Index, MemberId, Message, Payload, Raft, Role, Sna
 #[derive(Clone, Debug)]
 pub struct Ready<D: Payload> {
     /// The role and the known leader, if one of them changed. For information.
+    #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "tests compare it with the Ready of etcd/raft"))]
     pub soft_state: Option<(Role, MemberId)>,
     /// To write to the disk, if it changed.
     pub hard_state: Option<HardState>,

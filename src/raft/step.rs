@@ -8,6 +8,7 @@ use super::{MemberId, Message, MessageKind, NONE, Payload, Raft, Role, Timeouts}
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
     /// Takes a message that was sent to this member.
+    #[cfg(feature = "internals")]
     pub fn step(&mut self, message: Message<D>) {
         self.receive(&message);
     }

@@ -133,6 +133,7 @@ impl<D: Payload> Stored<D> {
 
     /// The members that committed configuration changes in the log have removed, in ascending order. Removals that
     /// were compacted away are not among them: the owner keeps those in its state.
+    #[cfg(test)]
     pub fn removed(&self) -> Vec<MemberId> {
         let changes = self.committed_changes(self.log.first_index());
         let removed = changes.filter(|change| change.kind == ConfChangeKind::RemoveMember);

@@ -14,7 +14,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
 use crate::markup::{self, junit::Status};
 use crate::observe::Root;
-use crate::scenario::Plan;
+use crate::scenario::Scenario;
 use crate::scenario::run::Run;
 use crate::scenario::sweep::{Ending, Trial};
 use serde_json::{Value, json};
@@ -23,7 +23,7 @@ use serde_json::{Value, json};
 const LOG_ENTRIES: usize = 300;
 
 /// Renders the report. One seed of each scenario is run again for its timeline, if the scenario is among `plans`.
-pub fn html(summaries: &[Summary], plans: &[Plan]) -> String {
+pub fn html(summaries: &[Summary], plans: &[Scenario]) -> String {
     let overview = summaries.iter().enumerate().map(|(index, summary)| {
         json!([verdict(summary.status()), {"href": format!("#s{index}"), "text": summary.name()}, summary.totals()])
     });
@@ -63,7 +63,7 @@ fn table(head: &[&str], rows: Vec<Value>) -> Value {
     markup::table(head.iter().map(|cell| (*cell).to_owned()).collect(), rows)
 }
 
-fn section(summary: &Summary, plan: Option<&Plan>) -> Value {
+fn section(summary: &Summary, plan: Option<&Scenario>) -> Value {
     let checks = summary.checks();
     let problems = checks.iter().filter(|check| check.is_problem()).map(problem);
     let measures = summary.measure_rows().into_iter();
@@ -106,7 +106,7 @@ fn histograms(summary: &Summary) -> Value {
         .collect()
 }
 
-fn replay(summary: &Summary, plan: &Plan, trial: &Trial) -> Value {
+fn replay(summary: &Summary, plan: &Scenario, trial: &Trial) -> Value {
     let failure = trial.main_failure().and_then(|finding| finding.inspect_at);
     // Raft's messages help only with a broken invariant or a condition on Raft.
     let concerns_raft = trial.main_failure().is_some_and(|finding| match plan.expectations.get(finding.check) {

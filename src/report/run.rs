@@ -5,22 +5,30 @@ use super::summary::Summary;
 use super::synopsis::Synopsis;
 use super::{Report, json, story, text};
 use crate::scenario::sweep::Trial;
-use crate::scenario::{Outcome, Override, Plan};
+use crate::scenario::{Override, Run, Scenario};
 use serde_json::json;
 
-/// The report of one run of a [`Plan`].
+/// The report of one run of a [`Scenario`].
 #[non_exhaustive]
 pub struct RunReport<'a> {
-    plan: &'a Plan,
-    outcome: &'a Outcome,
+    plan: &'a Scenario,
+    pub(crate) outcome: &'a Run,
     /// The verdicts, for the JUnit and HTML reports.
     pub summary: Summary,
 }
 
 impl<'a> RunReport<'a> {
     /// `overrides` are those that `plan` was loaded with.
-    pub fn new(plan: &'a Plan, overrides: &[Override], outcome: &'a Outcome) -> Self {
+    pub fn new(plan: &'a Scenario, overrides: &[Override], outcome: &'a Run) -> Self {
         Self { plan, outcome, summary: Summary::of_run(plan, overrides, Trial::of(plan, outcome)) }
+    }
+
+    /// The verdict on a single run, with the negative control and the reruns that explain a failure.
+    pub(crate) fn judge(plan: &'a Scenario, outcome: &'a mut Run) -> Self {
+        plan.add_negative_control(outcome);
+        let mut report = Self::new(plan, &plan.overrides, outcome);
+        report.summary.explain(plan);
+        report
     }
 
     /// The text report. Its last line is the fingerprint.

@@ -80,6 +80,7 @@ pub fn story(run: &Run) -> Vec<LogEntry> {
 }
 
 /// The category of each line of [`story`].
+#[cfg(feature = "internals")]
 pub(super) fn tones(run: &Run) -> Vec<Tone> {
     event_log(run, Verbosity::Standard).1
 }
@@ -87,7 +88,7 @@ pub(super) fn tones(run: &Run) -> Vec<Tone> {
 /// The entries of the log, and the category of each.
 pub(super) fn event_log(run: &Run, verbosity: Verbosity) -> (Vec<LogEntry>, Vec<Tone>) {
     let world = run.session.world();
-    let commands = run.session.step_commands.clone().unwrap_or_default();
+    let commands = &run.commands;
     let loops = if verbosity == Verbosity::Folded { RestartLoops::of(world) } else { RestartLoops::default() };
     let mut records = world.env.trace.to_vec();
     records.retain(|record| record.at >= Time::ZERO && !loops.covers(&record.what));

@@ -9,7 +9,7 @@ use super::warnings::WarningReport;
 use crate::engine::Time;
 use crate::markup::junit::Status;
 use crate::scenario::sweep::{Distribution, Ending, Finding, Origin, Seeds, Trial, check_names, diagnose, digest_of};
-use crate::scenario::{Measured, Observations, Override, Plan, SweepRule, Ties};
+use crate::scenario::{Measured, Observations, Override, Scenario, SweepRule, Ties};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -113,7 +113,7 @@ pub(super) fn command(subcommand: &str, file: &str, seed: u64, set: &[String]) -
 
 impl Summary {
     /// A sweep without results yet. `overrides` are those that `plan` was loaded with.
-    pub fn of_sweep(plan: &Plan, overrides: &[Override], selection: SeedSelection) -> Self {
+    pub fn of_sweep(plan: &Scenario, overrides: &[Override], selection: SeedSelection) -> Self {
         let mut lines = plan.lines.expectations.iter().chain(&plan.lines.outputs).copied();
         let subject = Subject {
             name: plan.name.clone(),
@@ -134,7 +134,7 @@ impl Summary {
     }
 
     /// The summary of a single run.
-    pub fn of_run(plan: &Plan, overrides: &[Override], trial: Trial) -> Self {
+    pub fn of_run(plan: &Scenario, overrides: &[Override], trial: Trial) -> Self {
         let selection = SeedSelection { seeds: Seeds { first: trial.seed, last: trial.seed }, shard: None };
         Self { is_sweep: false, trials: vec![trial], ..Self::of_sweep(plan, overrides, selection) }
     }
@@ -153,7 +153,7 @@ impl Summary {
 
     /// Adds the faults and the diagnosis to the first failure and the first inconclusive result of each check. This
     /// runs those seeds of `plan` again.
-    pub fn explain(&mut self, plan: &Plan) {
+    pub fn explain(&mut self, plan: &Scenario) {
         let mut explained = BTreeSet::new();
         for trial in &mut self.trials {
             let first = trial.findings.iter_mut().filter(|finding| explained.insert((finding.check, finding.failed)));
@@ -191,7 +191,7 @@ impl Summary {
     }
 
     /// Whether these results came from `plan`.
-    pub fn describes(&self, plan: &Plan) -> bool {
+    pub fn describes(&self, plan: &Scenario) -> bool {
         self.subject.digest == digest_of(plan)
     }
 

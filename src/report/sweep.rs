@@ -7,8 +7,7 @@ use super::summary::{CheckResult, Summary, command};
 use super::text::{assumptions, escaped, hanging_indent, rounded};
 use crate::markup::junit::Status;
 use crate::scenario::Scenario;
-use crate::scenario::sweep::{Ending, Seeds, Shard, Sweep, Trial, percentile};
-use serde_json::Value;
+use crate::scenario::sweep::{Ending, Seeds, Shard, Trial, percentile};
 use std::collections::BTreeMap;
 
 /// Failing seeds that the text lists.
@@ -35,21 +34,6 @@ pub struct SeedSelection {
 /// The command that replays one seed.
 pub fn replay(scenario: &Scenario, seed: u64) -> String {
     command("run", &scenario.path, seed, &[])
-}
-
-/// [`Summary::to_text`] for a [`Sweep`].
-pub fn text(scenario: &Scenario, selection: SeedSelection, sweep: &Sweep) -> String {
-    summarise(scenario, selection, sweep).to_text()
-}
-
-/// [`Summary::to_json`] for a [`Sweep`].
-pub fn json(scenario: &Scenario, selection: SeedSelection, sweep: &Sweep) -> Value {
-    summarise(scenario, selection, sweep).results_json()
-}
-
-fn summarise(scenario: &Scenario, selection: SeedSelection, sweep: &Sweep) -> Summary {
-    let trials = sweep.results().iter().map(|result| Trial::from_result(scenario, result.clone())).collect();
-    Summary { trials, ..Summary::of_sweep(&scenario.clone().into(), &[], selection) }
 }
 
 /// A number with at most six decimals.

@@ -10,7 +10,7 @@ use super::text::escaped;
 use crate::engine::{Duration, Time};
 use crate::observe::assessment::Tone;
 use crate::observe::events::data_change;
-use crate::scenario::Outcome;
+use crate::scenario::Run;
 use crate::scenario::run::faults;
 use crate::scenario::run::verdicts::{VerdictChange, VerdictLog};
 use crate::scenario::sweep::Trial;
@@ -52,7 +52,7 @@ struct Period {
 
 impl Synopsis {
     /// `None` unless the run has recorded its verdicts. `trial` has the results of its checks.
-    pub(super) fn of(outcome: &Outcome, trial: &Trial, verbosity: Verbosity) -> Option<Self> {
+    pub(super) fn of(outcome: &Run, trial: &Trial, verbosity: Verbosity) -> Option<Self> {
         let verdicts = outcome.verdicts.as_ref()?;
         let world = outcome.session.world();
         let mut events = commands(outcome);
@@ -145,7 +145,7 @@ fn omitted(count: usize, side: &str) -> Option<(String, String)> {
 }
 
 /// The faults, with one row for each instant, and the steps that ran again.
-fn commands(outcome: &Outcome) -> Vec<Event> {
+fn commands(outcome: &Run) -> Vec<Event> {
     let mut events = Vec::new();
     for together in faults::of(&outcome.session).chunk_by(|a, b| a.0 == b.0) {
         let commands: Vec<String> = together.iter().map(|(_, command)| clipped(command)).collect();

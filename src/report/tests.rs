@@ -62,14 +62,14 @@ fn json_snapshot() {
 #[test]
 fn the_worst_result_decides_the_exit_status() {
     let mut report = report();
-    assert_eq!(report.outcome().exit_status(), 1);
+    assert_eq!(report.outcome(), Outcome::Failed);
     report.expectations.remove(1);
     report.outputs.pop();
-    assert_eq!(report.outcome().exit_status(), 3);
+    assert_eq!(report.outcome(), Outcome::Unknown);
     report.expectations.pop();
-    assert_eq!(report.outcome().exit_status(), 0);
+    assert_eq!(report.outcome(), Outcome::Held);
     report.violations.push(LogEntry { at: Time::ZERO, text: "two leaders in term 3".into(), cause: None });
-    assert_eq!(report.outcome().exit_status(), 1);
+    assert_eq!(report.outcome(), Outcome::Failed);
     assert!(report.to_text().contains("two leaders in term 3"));
     let headings: Vec<String> = [AbortCause::Model, AbortCause::Restore, AbortCause::Limit]
         .into_iter()

@@ -14,7 +14,7 @@ use nu_ansi_term::{Color, Style};
 /// Escapes control characters other than newlines, so that the text cannot inject terminal sequences.
 ///
 /// ```
-/// assert_eq!(swarmlab::report::escaped("a\u{1b}[31mb\r\n"), "a\\x1b[31mb\\r\n");
+/// assert_eq!(swarmlab::internals::report::escaped("a\u{1b}[31mb\r\n"), "a\\x1b[31mb\\r\n");
 /// ```
 pub fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());

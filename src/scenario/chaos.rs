@@ -19,12 +19,9 @@ use kinds::KILL_LABEL;
 use std::collections::BTreeMap;
 
 pub(super) use aim::{Planner, Survey};
-#[doc(hidden)]
-pub use kinds::{KINDS, Kind};
+pub use kinds::KINDS;
 pub(super) use kinds::{all_kinds, can_interrupt};
 pub(super) use moment::MomentKind;
-#[doc(hidden)]
-pub use plan::plan;
 pub use plan::{Injection, TimedCommand};
 pub(super) use plan::{commands, draw};
 
@@ -45,6 +42,13 @@ pub struct Chaos {
     pub targets: Vec<String>,
     /// Maximum number of hosts affected at once.
     pub at_most: usize,
+    pub(super) timing: Timing,
+    /// A host counts towards `at_most` until the swarm has settled, and interrupted steps are retried.
+    pub(super) settle: bool,
+    /// Each seed uses a random subset of the kinds.
+    subset: bool,
+    /// The targets that have `label`, grouped by its value.
+    groups: Vec<Vec<String>>,
 }
 
 /// How the times of the faults are chosen.
@@ -57,22 +61,10 @@ pub(super) enum Timing {
     Events,
 }
 
-/// The `[chaos]` settings that are stored in a `Plan` but not in a `Scenario`.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Options {
-    pub(super) timing: Timing,
-    /// A host counts towards `at_most` until the swarm has settled, and interrupted steps are retried.
-    pub(super) settle: bool,
-    /// Each seed uses a random subset of the kinds.
-    subset: bool,
-    /// The targets that have `label`, grouped by its value.
-    groups: Vec<Vec<String>>,
-}
-
-impl Options {
+impl Chaos {
     /// The names of the kinds of fault that this seed uses.
-    fn kinds(&self, chaos: &Chaos, seed: Seed) -> Vec<&'static str> {
-        let mut kinds = chaos.faults.clone();
+    fn kinds(&self, seed: Seed) -> Vec<&'static str> {
+        let mut kinds = self.faults.clone();
         if self.subset && !kinds.is_empty() {
             let mut rng = seed.stream("chaos kinds", &());
             rng.shuffle(&mut kinds);
@@ -89,12 +81,7 @@ impl Options {
 }
 
 /// Reads `[chaos]`.
-pub(super) fn read(
-    file: &File,
-    top: &Table,
-    cluster: Option<&Cluster>,
-    duration: Duration,
-) -> Option<(Chaos, Options)> {
+pub(super) fn read(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration) -> Option<Chaos> {
     let table = top.table("chaos")?;
     let from = expect::time_within_run(file, &table, "from", duration).map_or(Duration::ZERO, |(from, _)| from);
     let until = expect::time_within_run(file, &table, "until", duration);
@@ -132,28 +119,22 @@ pub(super) fn read(
         file.problem(problem.help(format!("use {expected}, or add more targets")));
     }
     let faults = faults(file, &table);
-    table.plan_only("subset");
-    table.plan_only("label");
     let subset = table.bool("subset").unwrap_or(false);
     let groups = groups(file, &table, cluster, &targets);
     if faults.contains(&KILL_LABEL) && !table.has("label") {
         table.missing("label", "label = \"zone\", the node label by which \"kill label\" groups hosts");
     }
     let timing = timing(file, &table);
-    table.plan_only("settle");
     let settle = table.bool("settle").unwrap_or(false);
     table.done();
-    Some((Chaos { from, until, every, lasts, faults, targets, at_most }, Options { timing, settle, subset, groups }))
+    Some(Chaos { from, until, every, lasts, faults, targets, at_most, timing, settle, subset, groups })
 }
 
 fn timing(file: &File, table: &Table) -> Timing {
     let Some(timing) = table.text("timing") else { return Timing::Uniform };
     match timing.text.as_str() {
         "uniform" => Timing::Uniform,
-        "events" => {
-            table.plan_only("timing");
-            Timing::Events
-        }
+        "events" => Timing::Events,
         other => {
             let problem = Problem::new(timing.span, format!("unknown timing {other:?}"));
             file.problem(problem.label("not recognised").help("use \"uniform\" or \"events\""));

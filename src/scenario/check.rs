@@ -4,19 +4,18 @@
 //! rule 8.
 
 use crate::session::{ScenarioSource, Wording};
-use crate::swarm::scheduler::Policy;
 use serde::Deserialize;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::presentation::StepOptions;
 use super::problem::{Problem, ScenarioErrors};
 use super::read::{File, Table};
 use super::text::SpannedText;
 use super::{Cluster, FORMAT, HostSpec, MAX_FILES, MAX_REPEATS, Repeat, Scenario, Step, Ties};
 use super::{
-    Override, Plan, SourceLines, chaos, cluster, expect, image, measure, policy, threshold, vars, warning, workload,
+    Override, SourceLines, chaos, cluster, expect, image, measure, policy, presentation, threshold, vars, warning,
+    workload,
 };
 use crate::docker;
 use crate::engine::Duration;
@@ -31,16 +30,16 @@ use crate::shell::syntax::{Command, Kind, List};
 pub(super) type ReadFile<'a> = &'a dyn Fn(&str) -> Result<String, String>;
 
 pub(super) fn no_files(_path: &str) -> Result<String, String> {
-    Err("cannot be read here; pass a file reader to `Plan::parse_with`".into())
+    Err("cannot be read here".into())
 }
 
-/// Reads and checks a file. Also returns a problem for each key that a [`Scenario`] alone cannot hold.
-pub(super) fn plan(
+/// Reads and checks a file.
+pub(super) fn scenario(
     path: &str,
     text: &str,
     overrides: &[Override],
     read: ReadFile,
-) -> Result<(Plan, Vec<Problem>), ScenarioErrors> {
+) -> Result<Scenario, ScenarioErrors> {
     if text.len() as u64 > SCENARIO_FILE_BYTES {
         let message = format!("the file has {} bytes; at most {SCENARIO_FILE_BYTES} are allowed", text.len());
         return Err(ScenarioErrors::new(path, "", vec![Problem::new((0, 0), message)]));
@@ -55,7 +54,7 @@ pub(super) fn plan(
     let variables = vars::expand(&file, parsed.get_mut());
     let top = Table::new(&file, parsed.get_ref(), (0, text.find('\n').unwrap_or(text.len())), "the file");
     let traces = RefCell::new(BTreeMap::new());
-    let mut plan = read_plan(path, &file, &top, &|name| {
+    let mut plan = read_scenario(path, &file, &top, &|name| {
         let trace = read(name)?;
         traces.borrow_mut().insert(name.to_owned(), trace.clone());
         Ok(trace)
@@ -70,13 +69,12 @@ pub(super) fn plan(
     plan.overrides = overrides.to_vec();
     plan.lines = SourceLines::read(&file, &top, text.len());
     top.done();
-    let plan_only = file.plan_only.take();
     let mut problems = file.into_problems();
     if problems.is_empty() {
         match toml::Table::deserialize(toml::Deserializer::from(parsed)) {
             Ok(document) => {
                 plan.document = Arc::new(document);
-                return Ok((plan, plan_only));
+                return Ok(plan);
             }
             Err(error) => {
                 let span = error.span().unwrap_or_default();
@@ -87,7 +85,7 @@ pub(super) fn plan(
     Err(ScenarioErrors::new(path, &source, problems))
 }
 
-fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
+fn read_scenario(path: &str, file: &File, top: &Table, read: ReadFile) -> Scenario {
     match top.number("format", i64::MIN, i64::MAX) {
         Some(format) if format != FORMAT => {
             let problem = Problem::new(top.span_of("format"), format!("unsupported format version {format}"));
@@ -142,18 +140,9 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
     // The variables are already expanded. This makes the key a known one, for suggestions.
     let _ = top.value(vars::TABLE);
     let strict = top.bool("strict").unwrap_or_default();
-    if strict {
-        top.plan_only("strict");
-    }
     let wording = wording(file, top);
-    if wording == Wording::Current {
-        top.plan_only("wording");
-    }
     let accepted = warning::accepted(file, top);
     let (policy, setup) = policy::read(file, top);
-    if !setup.is_empty() {
-        top.plan_only("policy");
-    }
     let mut host_files = Vec::new();
     let cluster = match top.table("cluster") {
         Some(table) => Some(cluster::read(file, table, read, &mut host_files)),
@@ -167,15 +156,15 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
     let mut image_contents = Vec::new();
     let images = image::read(file, top, cluster.as_ref(), Some(&mut image_contents));
     let files = files(file, top);
-    let (steps, step_options) = steps(file, top, cluster.as_ref(), duration);
+    let steps = steps(file, top, cluster.as_ref(), duration);
     let (expectations, sometimes) = expect::expectations(file, top, duration);
     let about = top.text("about").map(|about| about.text).unwrap_or_default();
     let outputs = expect::outputs(file, top, &steps);
     let (measures, values) = measure::measures(file, top, duration, &steps, &expectations);
-    let (chaos, chaos_options) = chaos::read(file, top, cluster.as_ref(), duration).unzip();
+    let chaos = chaos::read(file, top, cluster.as_ref(), duration);
     let thresholds = threshold::read(file, top, &measures, &values);
     let workload = workload::read(file, top, duration, read);
-    let scenario = Scenario {
+    Scenario {
         path: path.to_string(),
         about,
         name: name.unwrap_or_default(),
@@ -191,10 +180,6 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
         expectations,
         steps,
         cluster: cluster.unwrap_or_default(),
-    };
-    let chaos_options = chaos_options.unwrap_or_default();
-    Plan {
-        chaos_options,
         image_contents,
         workload,
         host_files,
@@ -205,8 +190,7 @@ fn read_plan(path: &str, file: &File, top: &Table, read: ReadFile) -> Plan {
         strict,
         accepted,
         wording,
-        step_options,
-        ..scenario.into()
+        ..Scenario::default()
     }
 }
 
@@ -233,20 +217,13 @@ pub(crate) fn initial_state(path: &str, file: &File, top: &Table) -> Scenario {
     }
     Scenario {
         path: path.to_string(),
-        name: String::new(),
-        about: String::new(),
         seed: top.number("seed", 0, i64::MAX).and_then(|seed| u64::try_from(seed).ok()).unwrap_or(0),
         duration: MAX_DURATION,
         ties: Ties::Natural,
-        policy: Policy::default(),
         images: image::read(file, top, cluster.as_ref(), None),
         files: files(file, top),
-        steps: Vec::new(),
-        expectations: Vec::new(),
-        outputs: Vec::new(),
-        measures: Vec::new(),
-        chaos: None,
         cluster: cluster.unwrap_or_default(),
+        ..Scenario::default()
     }
 }
 
@@ -274,14 +251,13 @@ fn files(file: &File, top: &Table) -> BTreeMap<String, String> {
     files
 }
 
-fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration) -> (Vec<Step>, Vec<StepOptions>) {
+fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration) -> Vec<Step> {
     let tables = top.tables("step");
     if tables.len() > STEPS {
         let message = format!("the scenario has {} steps; at most {STEPS} are allowed", tables.len());
         file.problem(Problem::new(tables[STEPS].span, message).label("exceeds the limit"));
     }
     let mut steps: Vec<Step> = Vec::new();
-    let mut options = Vec::new();
     for table in tables.into_iter().take(STEPS) {
         let name = table.text("name");
         if let Some(name) = &name
@@ -315,7 +291,9 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
         }
         let jitter = jitter(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
         let repeat = repeat(file, &table, at.map_or(Duration::ZERO, |(at, _)| at), duration);
-        options.push(StepOptions::read(file, &table, may_follow && !table.has("at")));
+        let view = presentation::view(file, &table);
+        let caption = presentation::caption(file, &table);
+        let follows = may_follow && !table.has("at");
         table.done();
         // An invalid step keeps its position, so that `step = 3` still means the third.
         steps.push(Step {
@@ -325,9 +303,12 @@ fn steps(file: &File, top: &Table, cluster: Option<&Cluster>, duration: Duration
             on: on.map(|on| on.text).or_else(first).unwrap_or_default(),
             run: run.map_or_else(|| "".into(), |run| run.text.into()),
             repeat,
+            follows,
+            caption,
+            view,
         });
     }
-    (steps, options)
+    steps
 }
 
 /// Reads the maximum random delay of a step.

@@ -28,7 +28,7 @@ pub(crate) use summary::Summary;
 
 use super::sweep::{Seeds, Shard, digest, digest_of};
 use super::warning::WarningKind;
-use super::{Override, Plan, Ties, Warning};
+use super::{Override, Scenario, Ties, Warning};
 use crate::observe::nearest;
 use crate::session::shell::{self, ShellError};
 use crate::swarm::world::{World, WorldConfig};
@@ -58,22 +58,10 @@ impl Candidate {
         Ok(Self { name: name.into(), commands })
     }
 
-    /// Runs one seed of a scenario under this policy.
-    ///
-    /// Ties are shuffled unless the file sets `ties`. In a fixed order they would favour the same hosts in every seed,
-    /// and more seeds would only narrow the interval around a biased value.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the run stopped early because it exceeded a limit or violated an invariant.
-    pub fn measure(&self, plan: &Plan, seed: u64) -> Result<Sample, String> {
-        self.measure_observed(plan, seed, &mut |_| {})
-    }
-
     /// Like [`Self::measure`], and calls `observer` after every event.
-    pub(crate) fn measure_observed(
+    pub fn measure_observed(
         &self,
-        plan: &Plan,
+        plan: &Scenario,
         seed: u64,
         observer: &mut dyn FnMut(&World),
     ) -> Result<Sample, String> {
@@ -81,7 +69,7 @@ impl Candidate {
     }
 
     /// The plan that [`Self::measure`] runs.
-    fn applied_to(&self, plan: &Plan) -> Plan {
+    fn applied_to(&self, plan: &Scenario) -> Scenario {
         let mut plan = with_shuffled_ties(plan);
         plan.setup.extend(self.commands.iter().cloned());
         plan
@@ -104,7 +92,7 @@ impl Candidate {
 }
 
 /// The plan with shuffled ties, unless its file sets `ties`.
-fn with_shuffled_ties(plan: &Plan) -> Plan {
+fn with_shuffled_ties(plan: &Scenario) -> Scenario {
     let mut plan = plan.clone();
     if !plan.document().contains_key("ties") {
         plan.ties = Ties::Shuffled;
@@ -112,7 +100,7 @@ fn with_shuffled_ties(plan: &Plan) -> Plan {
     plan
 }
 
-fn metrics_of(plans: &[Plan]) -> Vec<Metric> {
+fn metrics_of(plans: &[Scenario]) -> Vec<Metric> {
     metrics(plans.iter().flat_map(|plan| &plan.cluster.hosts).any(|host| !host.generic.is_empty()))
 }
 
@@ -122,7 +110,7 @@ fn metrics(has_generic: bool) -> Vec<Metric> {
 }
 
 /// The workloads by which waits are split. They are numbered if their names repeat or differ between the plans.
-fn workloads_of(plans: &[Plan]) -> Vec<String> {
+fn workloads_of(plans: &[Scenario]) -> Vec<String> {
     let names = plans.first().map(|plan| plan.workload.names()).unwrap_or_default();
     if names.len() < 2 || plans.iter().any(|plan| plan.workload.names().len() != names.len()) {
         return Vec::new();
@@ -168,7 +156,7 @@ pub struct Comparison {
 
 impl Comparison {
     /// A comparison that has no results yet.
-    pub fn new(plan: &Plan, policies: &[Candidate], seeds: Seeds, shard: Option<Shard>) -> Self {
+    pub fn new(plan: &Scenario, policies: &[Candidate], seeds: Seeds, shard: Option<Shard>) -> Self {
         Self {
             scenario: plan.name.clone(),
             strict: plan.strict,
@@ -219,7 +207,7 @@ impl Comparison {
     /// # Errors
     ///
     /// Fails if the points have different measures, or if every policy replaces a varied key.
-    pub fn vary(&mut self, grid: Grid, plans: &[Plan]) -> Result<(), String> {
+    pub fn vary(&mut self, grid: Grid, plans: &[Scenario]) -> Result<(), String> {
         if plans.len() != grid.size() || plans.iter().any(|plan| OwnMeasure::all(plan) != self.measures) {
             return Err("--vary changes the names or kinds of the measures; they must be the same in every run".into());
         }

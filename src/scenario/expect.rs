@@ -110,11 +110,6 @@ impl OutputRule {
 }
 
 impl OutputCheck {
-    /// Describes each way in which the output and exit status fail the check.
-    pub fn faults(&self, output: &str, status: i32) -> Vec<String> {
-        self.mismatches(&output.to_owned().into(), status, Wording::Current)
-    }
-
     /// Describes each mismatch of the transcript and exit status.
     pub(super) fn mismatches(&self, transcript: &Transcript, status: i32, wording: Wording) -> Vec<String> {
         let output = &transcript.text;
@@ -139,7 +134,6 @@ pub(super) fn expectations(file: &File, top: &Table, duration: Duration) -> (Vec
             file.problem(problem.label("exceeds the limit"));
             break;
         }
-        table.plan_only("sometimes");
         let list = if table.has("sometimes") { &mut sometimes } else { &mut each_run };
         list.extend(expectation(file, table, duration));
     }

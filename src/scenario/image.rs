@@ -4,7 +4,7 @@
 //! docs/internals/architecture.md §7.
 
 use super::cluster::Cluster;
-use super::problem::{Problem, ScenarioErrors};
+use super::problem::Problem;
 use super::read::{File, Table};
 use super::text::SpannedText;
 use super::{MAX_IMAGES, check};
@@ -20,7 +20,7 @@ const EXITS_EXAMPLE: &str = "exits = { code = 1, after = \"3s\" }";
 /// The built-in image catalogue.
 ///
 /// ```
-/// use swarmlab::scenario::built_in_images;
+/// use swarmlab::internals::scenario::built_in_images;
 ///
 /// let catalogue = built_in_images();
 /// assert_eq!(catalogue.behaviour("diamol/ch12-timecheck:1.0").stop, None);
@@ -29,29 +29,6 @@ const EXITS_EXAMPLE: &str = "exits = { code = 1, after = \"3s\" }";
 /// ```
 pub fn built_in_images() -> Catalogue {
     built_in::catalogue().clone()
-}
-
-/// Reads a catalogue: a file of `[images."NAME"]` tables.
-pub fn parse_images(path: &str, text: &str) -> Result<Catalogue, ScenarioErrors> {
-    let file = File::new(text);
-    let table = file.table();
-    let top = Table::new(&file, table.get_ref(), (0, 0), "the file");
-    let mut contents = Vec::new();
-    let images = read(&file, &top, None, Some(&mut contents));
-    top.done();
-    match file.into_problems() {
-        problems if problems.is_empty() => {
-            let mut catalogue = Catalogue::default();
-            for (name, behaviour) in images {
-                catalogue.add(&name, behaviour);
-            }
-            for (name, contents) in contents {
-                catalogue.add_contents(&name, contents);
-            }
-            Ok(catalogue)
-        }
-        problems => Err(ScenarioErrors::new(path, text, problems)),
-    }
 }
 
 /// Reads the `[images."NAME"]` tables of a file. If `cluster` is given, host names are checked against it. If
@@ -115,7 +92,6 @@ fn definition(file: &File, table: Table, cluster: Option<&Cluster>) -> Definitio
         }
     }
     stated.into_iter().for_each(|key| definition.mark_stated(key));
-    Contents::default().fields().iter().for_each(|(key, _)| table.plan_only(key));
     table.done();
     definition
 }

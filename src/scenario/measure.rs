@@ -102,7 +102,6 @@ pub(super) fn measures(
             table.missing("name", "name = \"time to a new leader\"");
         }
         if table.value("value").is_some() {
-            table.plan_only("value");
             values.extend(value::read(file, table, name.map(|name| name.text).unwrap_or_default(), duration));
             continue;
         }

@@ -4,8 +4,8 @@ mod transcript;
 
 use super::problem::Problem;
 use super::read::{File, Table};
-use super::run::Options;
-use super::{Plan, Step};
+use super::run::RunOptions;
+use super::{Scenario, Step};
 use crate::engine::Time;
 use crate::i18n::{Locale, Text};
 use crate::session::{Entry, Input, Recording, Session, TerminalId};
@@ -48,37 +48,22 @@ impl Tab {
     }
 }
 
-/// The keys of a step that the released [`Step`] has no fields for.
-#[derive(Clone, Debug)]
-pub(super) struct StepOptions {
-    caption: Option<Text>,
-    view: Option<Tab>,
-    /// It has no `at`, and starts when the previous step ends. [`Step::at`] is then a lower bound.
-    follows: bool,
-}
-
-impl StepOptions {
-    pub(super) fn read(file: &File, step: &Table, follows: bool) -> Self {
-        let view = Tab::read(file, step);
-        if view.is_some() && !step.has("caption") {
-            let problem = Problem::new(step.span_of("view"), "a step without a caption cannot name a view");
-            file.problem(problem.help("add a `caption`, so that playback stops at this step"));
-        }
-        if follows {
-            let problem = Problem::new(step.span, "a `Scenario` cannot hold a step without `at`");
-            file.plan_only.borrow_mut().push(problem.help("add at = \"10s\", or read the file with `Plan::parse`"));
-        }
-        Self { caption: caption(file, step), view, follows }
+/// Reads the `view` of a step.
+pub(super) fn view(file: &File, step: &Table) -> Option<Tab> {
+    let view = Tab::read(file, step);
+    if view.is_some() && !step.has("caption") {
+        let problem = Problem::new(step.span_of("view"), "a step without a caption cannot name a view");
+        file.problem(problem.help("add a `caption`, so that playback stops at this step"));
     }
+    view
 }
 
 /// Reads a string, or a table of strings by language code.
-fn caption(file: &File, step: &Table) -> Option<Text> {
+pub(super) fn caption(file: &File, step: &Table) -> Option<Text> {
     let texts = match step.value("caption")?.get_ref() {
         DeValue::Table(_) => step.texts("caption"),
         _ => vec![(Locale::ENGLISH.code().to_owned(), step.text("caption")?)],
     };
-    step.plan_only("caption");
     let problem = |span, message: String, help: &str| file.problem(Problem::new(span, message).help(help));
     if step.has("every") {
         problem(
@@ -141,14 +126,14 @@ pub(crate) fn step_terminals(steps: &[Step], inputs: &[Entry]) -> Vec<(TerminalI
     found
 }
 
-impl Plan {
+impl Scenario {
     /// Whether the step with this index starts when the previous one ends.
     pub(super) fn follows(&self, step: usize) -> bool {
-        step < self.steps.len() && self.step_options.get(step).is_some_and(|options| options.follows)
+        self.steps.get(step).is_some_and(|step| step.follows)
     }
 
     fn is_presentation(&self) -> bool {
-        self.step_options.iter().any(|options| options.caption.is_some())
+        self.steps.iter().any(|step| step.caption.is_some())
     }
 
     /// Like [`Self::schedule`], with the time at which each step without `at` starts in a run.
@@ -158,11 +143,12 @@ impl Plan {
         if followers.is_empty() {
             return steps;
         }
-        let session = self.run(&Options { seed: Some(seed), ..Options::default() }).run.session;
+        let session = self.run(&RunOptions { seed: Some(seed), ..RunOptions::default() }).session;
         let terminals = step_terminals(&steps, session.inputs());
         for index in followers {
             let terminal = terminals.iter().find(|(_, step)| *step == index);
             let start = terminal.and_then(|(terminal, _)| session.terminal(*terminal).pipelines.first());
+            steps[index].follows = false;
             steps[index].at = start.map_or(self.duration, |start| start.at - Time::ZERO);
         }
         steps
@@ -176,9 +162,9 @@ impl Plan {
         // The schedule has the jitter applied, which decides between steps with the same commands.
         let steps = self.schedule(run.start.seed.0);
         let slide = |(terminal, step): (TerminalId, usize)| {
-            let options = self.step_options.get(step)?;
-            let caption = options.caption.clone()?;
-            let slide = Slide { at: Time::ZERO, position: 0, caption, view: options.view, commands: Vec::new(), step };
+            let caption = steps[step].caption.clone()?;
+            let view = steps[step].view;
+            let slide = Slide { at: Time::ZERO, position: 0, caption, view, commands: Vec::new(), step };
             Some((terminal, slide, Transcript::new(&steps[step].run)))
         };
         let mut open: Vec<_> = step_terminals(&steps, &run.inputs).into_iter().filter_map(slide).collect();
@@ -207,12 +193,12 @@ impl Plan {
         if !self.is_presentation() {
             return Vec::new();
         }
-        let slides = self.slides(&self.run(&Options::default()).session.recording());
+        let slides = self.slides(&self.run(&RunOptions::default()).session.recording());
         let mut warnings = Vec::new();
-        for (index, options) in self.step_options.iter().enumerate() {
+        for (index, step) in self.steps.iter().enumerate() {
             let line = self.lines.steps.get(index).copied();
             let Some(stop) = slides.iter().position(|slide| slide.step == index) else {
-                if options.caption.is_some() {
+                if step.caption.is_some() {
                     warnings.push((line, "the run ends before this step starts; increase `duration`".to_owned()));
                 }
                 continue;

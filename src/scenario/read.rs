@@ -20,8 +20,6 @@ pub(crate) struct File<'a> {
     problems: RefCell<Vec<Problem>>,
     /// False if the TOML syntax is invalid, which suppresses all further problems.
     is_valid_toml: Cell<bool>,
-    /// Keys that are errors if the file is read as a `Scenario` instead of a `Plan`.
-    pub(super) plan_only: RefCell<Vec<Problem>>,
     /// The strings in which variables were replaced, by their spans.
     pub(super) expanded: RefCell<BTreeMap<Range, SpannedText>>,
     /// The position of each newline, computed on first use.
@@ -40,7 +38,6 @@ impl<'a> File<'a> {
             source,
             problems: RefCell::default(),
             is_valid_toml: Cell::new(true),
-            plan_only: RefCell::default(),
             expanded: RefCell::default(),
             newlines: OnceCell::new(),
             #[cfg(test)]
@@ -171,14 +168,6 @@ impl<'t, 'a> Table<'t, 'a> {
     /// Whether a key is present. This does not mark it as read.
     pub(crate) fn has(&self, key: &str) -> bool {
         self.table.contains_key(key)
-    }
-
-    /// Marks a key, if it is present, as one that only a `Plan` can hold.
-    pub(super) fn plan_only(&self, key: &str) {
-        if self.has(key) {
-            let problem = Problem::new(self.span_of(key), format!("a `Scenario` cannot hold this `{key}`"));
-            self.file.plan_only.borrow_mut().push(problem.help("read the file with `Plan::parse`"));
-        }
     }
 
     /// The line on which the table starts, from 1.

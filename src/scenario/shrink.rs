@@ -7,8 +7,8 @@ mod actions;
 mod draft;
 mod oracle;
 
-use super::Plan;
-use super::run::Options;
+use super::Scenario;
+use super::run::RunOptions;
 use super::sweep::{Ending, Trial};
 use crate::engine::Duration;
 use actions::Role;
@@ -70,8 +70,8 @@ impl fmt::Display for Shrunk {
 /// # Errors
 ///
 /// Fails if the run passes, or if its failure cannot be reproduced with explicit steps.
-pub fn shrink(plan: &Plan, options: &Options, cancelled: &dyn Fn() -> bool) -> Result<Shrunk, String> {
-    let outcome = plan.run(&Options { trace: false, ..options.clone() });
+pub fn shrink(plan: &Scenario, options: &RunOptions, cancelled: &dyn Fn() -> bool) -> Result<Shrunk, String> {
+    let outcome = plan.run(&RunOptions { trace: false, ..options.clone() });
     let trial = Trial::of(plan, &outcome);
     if trial.ending == Ending::LimitReached {
         return Err("the run exceeded a limit of the simulator".into());

@@ -9,8 +9,7 @@ pub(crate) use diagnosis::{Replay, diagnose};
 pub use trial::Trial;
 pub(crate) use trial::{Finding, check_names};
 
-use super::run::{Options, Run, run};
-use super::{MAX_SEEDS, Measured, Plan, Scenario};
+use super::{MAX_SEEDS, Measured, Scenario};
 use crate::engine::{Duration, Time};
 use crate::session::MODEL;
 use sha2::{Digest, Sha256};
@@ -99,7 +98,7 @@ pub fn digest(inputs: &[&str]) -> String {
 }
 
 /// Covers the scenario's keys, its `[files]`, its lists of hosts and, through one seed's schedule, its workload traces.
-pub(crate) fn digest_of(plan: &Plan) -> String {
+pub(crate) fn digest_of(plan: &Scenario) -> String {
     let mut schedule = plan.schedule_text(0);
     schedule
         .extend(plan.host_files.iter().flat_map(|file| file.to_tables(&toml::Table::new())).map(|it| it.to_string()));
@@ -188,88 +187,6 @@ pub struct Fault {
     pub explanation: String,
 }
 
-/// The retained result of one run.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SeedResult {
-    /// The seed.
-    pub seed: u64,
-    /// The verdict.
-    pub ending: Ending,
-    /// The failed checks, or the inconclusive ones if none failed.
-    pub faults: Vec<Fault>,
-    /// The result of each measure, in the scenario's order; empty after a panic.
-    pub measured: Vec<Measured>,
-    /// The run's fingerprint; `None` after a panic.
-    pub fingerprint: Option<String>,
-}
-
-impl SeedResult {
-    /// Runs one seed.
-    pub fn of(scenario: &Scenario, seed: u64) -> Self {
-        Self::told(scenario, &run(scenario, &Options::of_sweep(seed)))
-    }
-
-    /// Summarises a finished run.
-    pub fn told(scenario: &Scenario, run: &Run) -> Self {
-        Trial::of_run(scenario, run).into_result()
-    }
-
-    /// The result of a run that panicked with this message.
-    pub fn panicked(seed: u64, message: String) -> Self {
-        let fault = Fault { name: "the model panicked; please report this".into(), at: None, explanation: message };
-        Self { seed, ending: Ending::Panicked, faults: vec![fault], measured: Vec::new(), fingerprint: None }
-    }
-}
-
-/// The results of one scenario over many seeds.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Sweep {
-    /// Sorted by seed.
-    results: Vec<SeedResult>,
-}
-
-impl Sweep {
-    /// Adds a result. The order of calls does not matter.
-    pub fn add(&mut self, result: SeedResult) {
-        let index = self.results.partition_point(|other| other.seed < result.seed);
-        self.results.insert(index, result);
-    }
-
-    /// The results, sorted by seed.
-    pub fn results(&self) -> &[SeedResult] {
-        &self.results
-    }
-
-    /// The number of runs with this ending.
-    pub fn count(&self, ending: Ending) -> usize {
-        self.results.iter().filter(|result| result.ending == ending).count()
-    }
-
-    /// The failed runs, lowest seed first.
-    pub fn failing(&self) -> impl Iterator<Item = &SeedResult> {
-        self.results.iter().filter(|result| result.ending.is_failure())
-    }
-
-    /// The inconclusive runs, lowest seed first.
-    pub fn unknown(&self) -> impl Iterator<Item = &SeedResult> {
-        self.results.iter().filter(|result| result.ending == Ending::Unknown)
-    }
-
-    /// 0 if every run passed, 1 if any failed, otherwise 3 (inconclusive).
-    pub fn exit_status(&self) -> u8 {
-        match (self.failing().next(), self.unknown().next()) {
-            (Some(_), _) => 1,
-            (None, Some(_)) => 3,
-            (None, None) => 0,
-        }
-    }
-
-    /// The distribution of the measure with this index in the scenario.
-    pub fn distribution(&self, measure: usize) -> Distribution {
-        Distribution::of(self.results.iter().filter_map(|result| result.measured.get(measure)))
-    }
-}
-
 /// The distribution of a duration over seeds.
 #[derive(Clone, Debug, Default)]
 pub struct Distribution {
@@ -303,11 +220,6 @@ impl Distribution {
     /// The number of seeds in which it finished.
     pub fn count(&self) -> u64 {
         self.durations.len() as u64
-    }
-
-    /// The shortest and the longest duration, if there are any.
-    pub fn range(&self) -> Option<(Duration, Duration)> {
-        Some((*self.durations.first()?, *self.durations.last()?))
     }
 
     /// The nearest-rank percentile, if there are any durations.

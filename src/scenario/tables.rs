@@ -2,7 +2,7 @@
 //!
 //! Both are read from the leader's store. The last one stands in while there is no leader.
 
-use super::Plan;
+use super::Scenario;
 use crate::engine::{Duration, Time};
 use crate::observe::WorldView;
 use crate::observe::reservations::{Account, Amounts, Reservations, Resource};
@@ -57,7 +57,7 @@ pub(crate) struct Tables {
 }
 
 /// CPU, memory, and the generic resources of the hosts of any of the plans.
-pub(crate) fn resources(plans: &[Plan]) -> Vec<Resource> {
+pub(crate) fn resources(plans: &[Scenario]) -> Vec<Resource> {
     let hosts = plans.iter().flat_map(|plan| &plan.cluster.hosts);
     resources_with(hosts.flat_map(|host| &host.generic))
 }

@@ -1,7 +1,11 @@
 //! Tests of a valid scenario, and of the diagnostics for each kind of invalid one.
 
+use super::read::{File, Table};
 use super::*;
+use crate::engine::Duration;
 use crate::observe::tests::settings;
+use crate::session::Wording;
+use crate::swarm::daemon::image::{Catalogue, ImageExit};
 
 /// The example of docs/internals/architecture.md.
 const EXAMPLE: &str = r#"format = 1
@@ -97,10 +101,13 @@ fn a_full_scenario_is_parsed() {
     assert_eq!(scenario.expectations[1].when, When::Eventually(Duration::from_minutes(3), Duration::from_secs(210)));
     assert_eq!(scenario.expectations[2].name, scenario.expectations[2].condition.source());
     assert_eq!(scenario.outputs[0].step, StepRef { index: 0, shown: "create".into() });
-    assert_eq!(scenario.outputs[0].faults("web converged\n", 0), Vec::<String>::new());
+    assert_eq!(
+        scenario.outputs[0].mismatches(&"web converged\n".to_owned().into(), 0, Wording::Current),
+        Vec::<String>::new()
+    );
     let faults = ["expected output that contains \"converged\", got \"web\"", "expected exit status 0, got 1"];
-    assert_eq!(scenario.outputs[0].faults("web", 1), faults);
-    assert_eq!(scenario.outputs[1].faults("a\n7\n", 0), Vec::<String>::new());
+    assert_eq!(scenario.outputs[0].mismatches(&"web".to_owned().into(), 1, Wording::Current), faults);
+    assert_eq!(scenario.outputs[1].mismatches(&"a\n7\n".to_owned().into(), 0, Wording::Current), Vec::<String>::new());
 }
 
 /// A valid scenario with `head` inserted before `[cluster]` and `tail` after it.
@@ -232,6 +239,29 @@ fn display_prints_one_line_per_problem() {
     assert_eq!(errors.to_string(), expected);
 }
 
+/// Reads a catalogue: a file of `[images."NAME"]` tables.
+fn parse_images(path: &str, text: &str) -> Result<Catalogue, ScenarioErrors> {
+    let file = File::new(text);
+    let table = file.table();
+    let top = Table::new(&file, table.get_ref(), (0, 0), "the file");
+    let mut contents = Vec::new();
+    let images = image::read(&file, &top, None, Some(&mut contents));
+    top.done();
+    match file.into_problems() {
+        problems if problems.is_empty() => {
+            let mut catalogue = Catalogue::default();
+            for (name, behaviour) in images {
+                catalogue.add(&name, behaviour);
+            }
+            for (name, contents) in contents {
+                catalogue.add_contents(&name, contents);
+            }
+            Ok(catalogue)
+        }
+        problems => Err(ScenarioErrors::new(path, text, problems)),
+    }
+}
+
 #[test]
 fn built_in_catalogue_is_valid() {
     let known = built_in_images();
@@ -278,7 +308,7 @@ proptest::proptest! {
 fn a_filter_in_a_step_matches_the_wording_of_the_first_release() {
     let file = "format = 1\nname = 'old'\nduration = '1m'\ncluster = { managers = 3, workers = 1 }\n\
          [[step]]\nat = '0s'\nrun = 'kill m2; kill m3; wait 30s; (look) | grep nobody && kill w1'";
-    let outcome = Plan::parse("old.toml", file).unwrap().run(&Default::default());
+    let outcome = Scenario::parse("old.toml", file).unwrap().run(&Default::default());
     let condition = crate::predicate::Condition::parse("!truth.hosts['w1'].up").unwrap();
     assert_eq!(condition.judge(&crate::observe::WorldView(outcome.session.world())), crate::predicate::Verdict::True);
 }

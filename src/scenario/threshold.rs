@@ -4,7 +4,7 @@ use super::problem::Problem;
 use super::read::{File, Table};
 use super::run::margins::RequestCount;
 use super::value::rounded;
-use super::{Measure, Measured, Observations, Plan, ValueMeasure};
+use super::{Measure, Measured, Observations, Scenario, ValueMeasure};
 use crate::engine::Duration;
 use crate::observe::nearest;
 use crate::predicate::{Claim, Comparator};
@@ -22,7 +22,7 @@ pub struct Threshold {
     pub name: String,
     /// Its line in the file.
     pub line: usize,
-    /// An index into [`Plan::values`] if `numeric` is set, otherwise into the durations.
+    /// An index into [`Scenario::values`] if `numeric` is set, otherwise into the durations.
     pub(super) measure: usize,
     pub(crate) numeric: bool,
     pub(crate) statistic: String,
@@ -63,7 +63,7 @@ pub struct SweepCheck {
     pub detail: String,
 }
 
-impl Plan {
+impl Scenario {
     /// One rule for each `sometimes` expectation, then one for each threshold.
     pub fn sweep_rules(&self) -> Vec<SweepRule> {
         let sometimes = self.sometimes.iter().enumerate().map(|(index, expectation)| SweepRule::Sometimes {
@@ -72,11 +72,6 @@ impl Plan {
             index,
         });
         sometimes.chain(self.thresholds.iter().cloned().map(SweepRule::Threshold)).collect()
-    }
-
-    /// Checks every rule against all runs of a sweep.
-    pub fn check_sweep(&self, runs: &Runs) -> Vec<SweepCheck> {
-        self.sweep_rules().iter().map(|rule| rule.check(runs)).collect()
     }
 }
 
@@ -226,7 +221,6 @@ fn seconds(duration: Duration) -> f64 {
 
 /// Reads `[[threshold]]`.
 pub(super) fn read(file: &File, top: &Table, durations: &[Measure], values: &[ValueMeasure]) -> Vec<Threshold> {
-    top.plan_only("threshold");
     let read = |table: Table| {
         let threshold = threshold(file, &table, durations, values);
         table.done();

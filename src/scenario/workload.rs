@@ -167,7 +167,6 @@ pub(super) fn client_host(scenario: &Scenario) -> &str {
 
 /// Reads every `[[workload]]`.
 pub(super) fn read(file: &File, top: &Table, duration: Duration, read: ReadFile) -> Workload {
-    top.plan_only("workload");
     let (mut sections, mut commands) = (Vec::<Section>::new(), 0_i64);
     let mut names = Vec::new();
     for table in top.tables("workload") {

@@ -5,8 +5,8 @@
 
 mod verify;
 
-use super::run::Options;
-use super::{Plan, built_in_images};
+use super::run::RunOptions;
+use super::{Scenario, built_in_images};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::session::rerun::UserInputs;
@@ -42,7 +42,7 @@ pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, Strin
         return Err(t!(restricted_recording).to_string());
     }
     let head = head(recording, name)?;
-    let plan = Plan::parse(name, &head).map_err(|errors| {
+    let plan = Scenario::parse(name, &head).map_err(|errors| {
         let problems: Vec<&str> = errors.problems.iter().map(|problem| problem.message.as_str()).collect();
         format!("a scenario cannot express this lab: {}", problems.join("; "))
     })?;
@@ -52,13 +52,13 @@ pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, Strin
     check_inputs(recording)?;
     let original = Original::replay(recording)?;
     let complete = with_steps(&head, &original.lines);
-    if Plan::parse(name, &complete).is_ok_and(|plan| original.is_reproduced_by(&plan)) {
+    if Scenario::parse(name, &complete).is_ok_and(|plan| original.is_reproduced_by(&plan)) {
         return Ok(complete);
     }
     let mut kept = Vec::new();
     let mut omitted = Vec::new();
     for line in &original.lines {
-        match Plan::parse(name, &with_steps(&head, std::slice::from_ref(line))) {
+        match Scenario::parse(name, &with_steps(&head, std::slice::from_ref(line))) {
             Ok(_) => kept.push(line.clone()),
             Err(errors) if original.had_effect(line) => {
                 let problem = errors.problems.first().map_or("", |problem| problem.message.as_str());
@@ -79,7 +79,7 @@ pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, Strin
     let mut problem = String::new();
     for steps in [join_tied_lines(kept.clone()), kept] {
         let text = with_steps(&head, &steps);
-        problem = match Plan::parse(name, &text).map(|plan| original.check(&plan, &steps, &omitted)) {
+        problem = match Scenario::parse(name, &text).map(|plan| original.check(&plan, &steps, &omitted)) {
             Ok(Ok(())) => return Ok(text),
             Ok(Err(Difference::Shell(input))) => refusal(recording, input, NEEDS_SHELL),
             Ok(Err(Difference::Result(input))) => refusal(recording, input, "it gives a different result as a step"),
@@ -93,7 +93,7 @@ pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, Strin
 pub(crate) fn seed_notices(recording: &Recording) -> Vec<Text> {
     let run = recording.setup.scenario.as_ref();
     let mut notices = Vec::new();
-    if let Some(plan) = run.and_then(|run| Plan::from_source(&run.source).ok())
+    if let Some(plan) = run.and_then(|run| Scenario::from_source(&run.source).ok())
         && plan.has_random_steps()
     {
         notices.push(t!(export_frozen_draw, scenario = plan.name, seed = recording.start.seed.0));
@@ -265,8 +265,8 @@ fn images(catalogue: &Catalogue) -> String {
 }
 
 /// Whether a plan has the hosts, the network and the settings of `start`.
-fn starts_like(plan: &Plan, start: &WorldConfig) -> bool {
-    let config = plan.config_with(&Options::default());
+fn starts_like(plan: &Scenario, start: &WorldConfig) -> bool {
+    let config = plan.config_with(&RunOptions::default());
     format!("{:?}", (&config.hosts, &config.link, &config.settings))
         == format!("{:?}", (&start.hosts, &start.link, &start.settings))
 }

@@ -3,7 +3,7 @@
 //! It is the shell of docs/shell.md, extended with lab commands ([`Verb`]).
 //!
 //! ```
-//! use swarmlab::session::shell::check_syntax;
+//! use swarmlab::internals::session::shell::check_syntax;
 //!
 //! assert!(check_syntax("docker service ls | grep web; kill w1").is_ok());
 //! assert_eq!(check_syntax("kill").unwrap_err().message, "`kill` needs a host or a task");
@@ -31,7 +31,7 @@ pub fn is_complete(text: &str) -> bool {
 /// Splits a multi-line text into steps that run in sequence. Every step but the last is complete.
 ///
 /// ```
-/// use swarmlab::session::shell::steps;
+/// use swarmlab::internals::session::shell::steps;
 ///
 /// assert_eq!(steps("docker ps \\\n -a\necho 'a\nb'\n\nhosts"), ["docker ps \\\n -a", "echo 'a\nb'", "hosts"]);
 /// ```
@@ -57,18 +57,8 @@ pub const FILTERS: &[&str] = &[
     "seq", "tee", "base64",
 ];
 
-/// The most common commands of a host besides docker and the [`FILTERS`].
-pub const BUILTINS: &[&str] = &[
-    "true", ":", "clear", "false", "hostname", "date", "pwd", "ls", "rm", "sleep", "export", "exit", "[", "[[", "bash",
-    "break", "cd", "continue", "cp", "env", "eval", "mkdir", "mv", "printenv", "read", "set", "sh", "source", "test",
-    "touch", "unset", "watch", "whoami", "xargs",
-];
-
 /// The network client programs on every host.
 pub const NETWORK_CLIENTS: &[&str] = &["curl", "wget", "ping", "nslookup", "getent", "nc"];
-
-/// The maximum nesting depth of substitutions.
-pub const MAX_SHELL_DEPTH: usize = crate::shell::limits::SYNTAX_DEPTH;
 
 #[cfg(test)]
 mod tests;

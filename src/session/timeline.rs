@@ -20,7 +20,7 @@ pub use journal::JournalItem;
 use super::replay::{Observed, Script};
 use super::shell::{LabCommand, ShellError, Verb, lab_command, parse_script};
 use super::typing::read_only::may_run_in_past;
-use super::{Export, HostFiles, Marker, Moment, Recording, ReplayError, Session, Sides, Stop, Terminal, TerminalId};
+use super::{Export, HostFiles, Marker, Recording, ReplayError, Session, Sides, Stop, Terminal, TerminalId};
 use crate::engine::{Checkpoints, Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::net::HostId;
@@ -83,8 +83,6 @@ pub struct Timeline {
 pub struct Branch {
     /// The name: `branch-1`, `branch-2` and so on.
     pub name: String,
-    /// The moment at which it diverged from the timeline.
-    pub left: Moment,
     head: Session,
     /// The branch's terminal input and output.
     journal: Vec<journal::Entry>,
@@ -92,7 +90,8 @@ pub struct Branch {
 
 impl Branch {
     /// The branch's last moment.
-    pub fn end(&self) -> Moment {
+    #[cfg(test)]
+    pub fn end(&self) -> super::Moment {
         self.head.moment()
     }
 }
@@ -473,6 +472,7 @@ impl Timeline {
     }
 
     /// The number of checkpoints.
+    #[cfg(feature = "internals")]
     pub fn checkpoints(&self) -> usize {
         self.checkpoints.len()
     }

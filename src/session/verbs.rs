@@ -321,7 +321,6 @@ impl Session {
             }
             Verb::Backup { host, name } => Fault::Backup { host: self.host(host)?, name: name.clone() },
             Verb::Restore { host, name } => Fault::Restore { host: self.host(host)?, name: name.clone() },
-            Verb::Policy(_) => unreachable!("the parser returns `LabCommand::Scheduling`"),
             Verb::Registry { state, hosts } => Fault::Registry {
                 change: match state {
                     RegistryState::Down => RegistryChange::Down,

@@ -59,16 +59,10 @@ impl ShellError {
         Self { span, message: message.into(), help: None, incomplete: false }
     }
 
-    /// The same error in a text that begins `by` bytes later.
-    pub fn shifted(mut self, by: usize) -> Self {
-        self.span = self.span.shifted(by);
-        self
-    }
-
     /// Two to four lines for a terminal: the message with its column, the line, a mark under it, the help.
     ///
     /// ```
-    /// use swarmlab::session::shell::check_syntax;
+    /// use swarmlab::internals::session::shell::check_syntax;
     ///
     /// let source = "docker node ls &";
     /// let error = check_syntax(source).unwrap_err();
@@ -81,11 +75,6 @@ impl ShellError {
     /// ```
     pub fn render(&self, source: &str) -> String {
         self.located().report(source).line().to_string()
-    }
-
-    /// The same for a part of a longer text: `source` begins at its line number `first`, and the line is always shown.
-    pub fn render_from(&self, source: &str, first: usize) -> String {
-        self.located().report_from(source, first).line().to_string()
     }
 
     fn located(&self) -> LocatedError {

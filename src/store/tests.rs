@@ -160,7 +160,7 @@ impl School {
             None => Attempt::start(entry.lesson.as_ref().unwrap(), Some(seed(lesson)), Some("s1"), None).unwrap(),
         };
         let words = self.course.words(entry, locale).unwrap().clone();
-        (attempt.timeline, LessonPresenter::localized(attempt.guide, words, locale, 1))
+        (attempt.timeline, LessonPresenter::new(attempt.guide, words, locale, 1))
     }
 }
 

@@ -120,7 +120,7 @@ pub(crate) enum SessionFailure {
 
 impl Agent {
     /// Replaces the random number stream.
-    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
+    #[cfg(feature = "internals")]
     pub fn reseed(&mut self, stream: Stream) {
         self.rng = stream;
     }

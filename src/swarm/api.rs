@@ -512,7 +512,7 @@ impl ApiError {
 
 /// The gRPC codes that Swarm uses. Error messages print a variant's name, which must stay gRPC's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[allow(missing_docs, reason = "gRPC's own names")]
+#[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "fingerprints number the variants"))]
 pub enum Code {
     Unknown,
     InvalidArgument,

@@ -18,12 +18,10 @@ pub mod server;
 
 pub use super::object::pki::{certificate, key, root, token};
 pub use authority::{CaServer, RenewCall, RenewalResult};
-pub use authorize::{Blacklist, Denied};
-pub use certificate::{CertStatus, Certificate, LoadError, TlsError};
+pub use certificate::{Certificate, TlsError};
 pub use credentials::Credentials;
-pub use key::{DiskKeys, Kek, UnlockError, UnlockKey};
+pub use key::{Kek, UnlockError, UnlockKey};
 pub use renewer::{Renewer, RenewerOutbox, RenewerTimer};
 pub use root::{RootCa, RootId};
-pub use rotation::{Reconciliation, RootRotation};
-pub use server::{IssuanceState, Signer};
-pub use token::token_digest;
+pub use rotation::RootRotation;
+pub use server::IssuanceState;

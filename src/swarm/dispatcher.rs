@@ -489,7 +489,7 @@ impl Dispatcher {
     }
 
     /// Reseeds the heartbeat jitter.
-    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
+    #[cfg(feature = "internals")]
     pub fn reseed(&mut self, seed: Seed) {
         self.seed = seed;
         let term = self.term;

@@ -26,7 +26,7 @@ mod steady;
 
 pub(crate) use crate::net::SEND_TIMEOUT;
 pub use disk::SwarmFailure;
-pub use leader::{Leader, LeaderCall, ReplyTarget};
+pub use leader::{Leader, ReplyTarget};
 pub use members::MembersView;
 pub(crate) use members::RAFT_JOIN_TIMEOUT;
 pub use peers::{Peer, Peers};

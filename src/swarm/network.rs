@@ -15,7 +15,7 @@ mod lifecycle;
 pub mod names;
 pub mod path;
 
-pub use super::networkdb::{balancer, gossip, ingress, keys, packets, record, spread, view};
+pub use super::networkdb::{gossip, record, spread, view};
 pub use lifecycle::{NetworkTimer, SandboxEvent};
 
 /// The default bridge network.

@@ -3,7 +3,7 @@
 use super::api::{Answer, Failure, LogPart, Request};
 use super::ca::{Certificate, Credentials, RenewalResult};
 use super::dispatcher::{Route, ToAgent, ToDispatcher};
-use super::object::{Id, Member, NodeDescription, NodeKey, Role};
+use super::object::{Id, Member, NodeKey, Role};
 use super::store::Proposal;
 use crate::net::{Boot, HostId};
 use crate::raft::{MemberId, Message};
@@ -165,8 +165,6 @@ pub struct JoinRequest {
     pub hostname: Arc<str>,
     /// The initial availability: `active`, `pause` or `drain`.
     pub availability: String,
-    /// The node's description.
-    pub description: Arc<NodeDescription>,
 }
 
 /// The response to an accepted join request.

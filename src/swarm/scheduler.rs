@@ -163,11 +163,6 @@ impl Scheduler {
         scheduler
     }
 
-    /// Sets the policy used to rank nodes.
-    pub fn set_policy(&mut self, policy: Policy) {
-        self.set_strategy(Strategy::Docker(policy));
-    }
-
     pub(crate) fn set_strategy(&mut self, strategy: Strategy) {
         self.strategy = strategy;
     }
@@ -177,7 +172,7 @@ impl Scheduler {
     }
 
     /// Replaces the tie-breaking order.
-    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
+    #[cfg(feature = "internals")]
     pub fn set_ties(&mut self, ties: Ties) {
         self.ties = ties;
     }

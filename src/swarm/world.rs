@@ -49,7 +49,7 @@ pub use check::InvariantViolation;
 pub use disk::{Disk, NodeIdentity};
 pub use fault::Flaps;
 pub(crate) use fault::{AnyFault, FaultRole, PrivateFault};
-pub use fault::{Backup, Fault, FaultError};
+pub use fault::{Backup, Fault};
 pub use host::{DaemonState, Host};
 pub(crate) use requests::probe::{Footprint, Obstacle, Probe, ProbeReply, ProbeResult, Prober, RatedLink, packet_word};
 pub(crate) use setup::{HOST_NAME_RULE, is_host_address, is_host_name};
@@ -246,12 +246,6 @@ impl Env {
         );
     }
 
-    /// Allocates a proposal number that is unique in this world.
-    pub fn next_proposal(&mut self) -> u64 {
-        self.proposals += 1;
-        self.proposals
-    }
-
     /// Allocates a call number that is unique in this world.
     pub fn next_call(&mut self) -> u64 {
         self.calls += 1;
@@ -367,6 +361,7 @@ impl World {
 
     /// Checks the whole-store invariants on the most recent store, and returns the violation, if any. Per-event
     /// invariants are checked as events are handled.
+    #[cfg(feature = "internals")]
     pub fn broken_whole(&self) -> Option<String> {
         let managers = self.hosts().iter().filter_map(|host| host.manager.as_ref());
         let newest = managers.max_by_key(|manager| manager.state.index)?;
@@ -452,6 +447,7 @@ impl World {
     }
 
     /// Calls `act` for each host.
+    #[cfg(feature = "internals")]
     pub(in crate::swarm) fn each_host(&mut self, act: impl Fn(&mut Host, &mut Env)) {
         self.wake_all();
         self.hosts.iter_mut().for_each(|host| act(Arc::make_mut(host), &mut self.env));
@@ -459,6 +455,7 @@ impl World {
 }
 
 impl Replay for World {
+    #[cfg(feature = "internals")]
     fn step(&mut self) -> bool {
         World::step(self)
     }

@@ -146,13 +146,6 @@ impl<'a> Canvas<'a> {
         (self.ruler, self.default_subject, self.selected, self.cursor) = (ruler, subject, selected, cursor);
     }
 
-    /// Runs `draw` without changing the item where navigation starts.
-    pub fn beside(&mut self, draw: impl FnOnce(&mut Self)) {
-        let subject = self.default_subject.clone();
-        draw(self);
-        self.default_subject = subject;
-    }
-
     /// The underlying buffer, for drawing a ratatui widget.
     pub(super) fn buffer(&mut self) -> &mut Buffer {
         self.buffer

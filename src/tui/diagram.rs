@@ -161,6 +161,7 @@ fn overlay_detail(view: Option<Tab>, lesson: Option<&LessonPresenter>) -> Option
 
 impl Lab {
     /// The cluster at the viewed time, and the timeline of the whole run. Null while the session is restricted.
+    #[cfg(feature = "internals")]
     pub fn diagram(&mut self) -> impl Serialize + use<> {
         self.picture()
     }
@@ -218,6 +219,7 @@ impl Lab {
     }
 
     /// The details of a subject, and the commands that explain it, break it or repair it.
+    #[cfg(feature = "internals")]
     pub fn diagram_menu(&self, subject: &DiagramSubject) -> impl Serialize + use<> {
         self.menu_of(subject)
     }

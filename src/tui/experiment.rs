@@ -2,7 +2,7 @@
 
 use super::comparison::Comparison;
 use crate::i18n::{Text, t};
-use crate::scenario::Plan;
+use crate::scenario::Scenario;
 use crate::scenario::compare::{Candidate, Experiment, Metric};
 use crate::scenario::sweep::{Seeds, digest};
 use crate::session::rerun::Settings;
@@ -32,7 +32,7 @@ pub(super) struct SeedsRequest {
 
 impl SeedsRequest {
     /// `opened` is the scenario that the lab was opened with.
-    pub fn new(comparison: &Comparison, session: &Session, opened: Option<&Plan>) -> Result<Self, Text> {
+    pub fn new(comparison: &Comparison, session: &Session, opened: Option<&Scenario>) -> Result<Self, Text> {
         // A lesson's attempt does not keep its sides.
         let mut session = session.clone();
         let mut sides = Sides::default();
@@ -71,7 +71,7 @@ impl SeedsRequest {
     }
 }
 
-fn scenario_command(plan: &Plan, experiment: &Experiment, comparison: &Comparison) -> String {
+fn scenario_command(plan: &Scenario, experiment: &Experiment, comparison: &Comparison) -> String {
     let mut command = format!("swarmlab compare {}", quote(&plan.path));
     for setting in &plan.overrides {
         command += &format!(" --set {}", quote(&setting.to_string()));

@@ -84,15 +84,6 @@ fn uses_variable(text: &str, name: &str) -> bool {
 }
 
 impl Filter {
-    /// Parses a filter. Returns `None` for empty input.
-    ///
-    /// # Errors
-    ///
-    /// Returns the condition's parse error.
-    pub fn parse(text: &str) -> Result<Option<Self>, String> {
-        Self::parse_in(text, Locale::ENGLISH)
-    }
-
     pub(super) fn parse_in(text: &str, locale: Locale) -> Result<Option<Self>, String> {
         let text = text.trim();
         if text.is_empty() {
@@ -240,7 +231,7 @@ mod tests {
 
     #[test]
     fn filter_kind_is_inferred_from_the_text() {
-        let rule = |text: &str| Filter::parse(text).map(|filter| filter.map(|filter| filter.rule));
+        let rule = |text: &str| Filter::parse_in(text, Locale::ENGLISH).map(|filter| filter.map(|filter| filter.rule));
         assert!(matches!(rule("task.state == \"failed\""), Ok(Some(Rule::Tasks(_)))));
         assert!(matches!(rule("service.running < service.desired"), Ok(Some(Rule::Services(_)))));
         assert!(matches!(rule(" node.status != \"ready\" && node.role == \"worker\""), Ok(Some(Rule::Nodes(_)))));

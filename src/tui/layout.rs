@@ -5,7 +5,6 @@
 //! view and the timeline, in that order. Output covers the view from below, and gets the whole screen if it needs more.
 
 use super::lab::Focus;
-use super::pane::timeline::RULER;
 use super::table::below;
 use crate::lesson::PAGE;
 use ratatui::layout::Rect;
@@ -45,37 +44,6 @@ const MIN_UPPER_ROWS: u16 = 5;
 
 /// From this height, the prompt's size does not depend on the focus.
 pub(super) const TALL_HEIGHT: u16 = 30;
-
-/// The areas of the screen. Hidden ones have zero height.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Areas {
-    /// The tab bar.
-    pub tabs: Rect,
-    /// The view.
-    pub view: Rect,
-    /// The console.
-    pub prompt: Rect,
-    /// The timeline strip.
-    pub strip: Rect,
-    /// The status line.
-    pub status: Rect,
-}
-
-/// Divides the screen, or returns `None` if it is too small. `zoomed` maximises the focused pane, `lanes` is the number
-/// of timeline lanes to show if they fit, and `lesson` is the view height that a lesson needs.
-pub fn areas(area: Rect, focus: Focus, zoomed: bool, lanes: u16, lesson: Option<u16>) -> Option<Areas> {
-    let needs = Needs {
-        header: 1,
-        content: Content::View,
-        console: Rows::exactly(least_console_rows(area, focus)),
-        view: Rows::exactly(lesson.unwrap_or(area.height / 3)),
-        timeline: Rows { least: 0, preferred: if lanes > 0 && is_tall(area) { RULER + lanes } else { 0 } },
-        focus,
-        zoomed,
-    };
-    let Layout { header, view, console, timeline, footer, .. } = divide(area, &needs)?;
-    Some(Areas { tabs: header, view, prompt: console, strip: timeline, status: footer })
-}
 
 /// The height that a pane asks for, including its border.
 #[derive(Clone, Copy, Debug, Default)]

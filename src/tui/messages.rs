@@ -234,9 +234,6 @@ labels! {
 /// The English labels.
 pub const ENGLISH: Messages = compile(Language::En, locale_index::EN);
 
-/// The Russian labels.
-pub const RUSSIAN: Messages = compile(Language::Ru, locale_index::RU);
-
 static LOCALES: LazyLock<Vec<(Locale, Messages)>> = LazyLock::new(|| {
     let labels = |locale: Locale| {
         let index = locale_index::CODES.iter().position(|code| *code == locale.code())?;
@@ -246,11 +243,6 @@ static LOCALES: LazyLock<Vec<(Locale, Messages)>> = LazyLock::new(|| {
 });
 
 impl Messages {
-    /// The labels of a course language.
-    pub fn of(language: Language) -> &'static Self {
-        Self::for_locale(Locale::find(language.code()).unwrap_or_default())
-    }
-
     /// The labels of any locale in `locales/`.
     pub fn for_locale(locale: Locale) -> &'static Self {
         LOCALES.iter().find(|(candidate, _)| *candidate == locale).map_or(&ENGLISH, |(_, labels)| labels)
@@ -268,15 +260,4 @@ impl Messages {
     pub(crate) fn render(&self, text: &Text) -> String {
         text.render(self.locale())
     }
-}
-
-/// Replaces each `{}` in a label with the next value. Plural forms are not applied.
-pub fn fill(label: &str, values: &[&dyn std::fmt::Display]) -> String {
-    let mut parts = label.split("{}");
-    let mut text = parts.next().unwrap_or_default().to_owned();
-    for (part, value) in parts.zip(values) {
-        text += &value.to_string();
-        text += part;
-    }
-    text
 }

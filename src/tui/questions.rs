@@ -1,8 +1,8 @@
 //! The questions of the Policy lab: built-in scenarios that open with Swarm beside another policy.
 
 use crate::i18n::{Text, t};
-use crate::scenario::Plan;
-use crate::scenario::run::Options;
+use crate::scenario::Scenario;
+use crate::scenario::run::RunOptions;
 use crate::session::{Recording, Sides};
 
 pub(crate) struct Question {
@@ -52,7 +52,7 @@ impl Question {
     }
 
     /// The question of a built-in scenario. Its texts might be false of a copy or of a changed scenario.
-    pub fn of(plan: &Plan) -> Option<Self> {
+    pub fn of(plan: &Scenario) -> Option<Self> {
         Self::named(&plan.path).filter(|_| plan.overrides.is_empty())
     }
 
@@ -62,8 +62,8 @@ impl Question {
 }
 
 /// Runs a scenario for a lab to open. The recording keeps the scenario, and the sides if it is a question.
-pub(crate) fn record(plan: &Plan, seed: Option<u64>) -> Recording {
-    let mut session = plan.run(&Options { seed, ..Options::default() }).run.session;
+pub(crate) fn record(plan: &Scenario, seed: Option<u64>) -> Recording {
+    let mut session = plan.run(&RunOptions { seed, ..RunOptions::default() }).session;
     session.set_scenario(plan.source.clone());
     if let Some(question) = Question::of(plan) {
         let mut sides = Sides::default();

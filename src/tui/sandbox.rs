@@ -1,6 +1,6 @@
 //! The empty clusters that the start menu offers.
 
-use crate::scenario::run::built_in_images;
+use crate::scenario::built_in_images;
 use crate::session::{Session, Timeline};
 use crate::swarm::world::WorldConfig;
 

@@ -11,7 +11,7 @@ use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::decision::NodeScores;
 use crate::observe::queue;
-use crate::scenario::Plan;
+use crate::scenario::Scenario;
 use crate::session::{Entry, Input, Sides, Timeline, is_read_only_line};
 use std::sync::Arc;
 
@@ -32,7 +32,7 @@ pub(super) struct Scheduling {
     scored_at: [Option<u64>; 2],
     pub(super) comparison: Option<Comparison>,
     /// The scenario that the lab was opened with, and the inputs of its run.
-    scenario: Option<(Box<Plan>, Arc<Vec<Entry>>)>,
+    scenario: Option<(Box<Scenario>, Arc<Vec<Entry>>)>,
     pub(super) question: Option<Question>,
     pub(super) sides: Sides,
 }
@@ -48,13 +48,13 @@ fn only_observes(entry: &Entry) -> bool {
 
 impl Scheduling {
     /// Notes the scenario whose run the timeline holds.
-    pub(super) fn set_scenario(&mut self, timeline: &Timeline, plan: &Plan) {
+    pub(super) fn set_scenario(&mut self, timeline: &Timeline, plan: &Scenario) {
         self.scenario = Some((Box::new(plan.clone()), timeline.present().shared_inputs()));
         self.question = Question::of(plan);
     }
 
     /// The scenario that the lab was opened with.
-    pub(super) fn opened_plan(&self) -> Option<&Plan> {
+    pub(super) fn opened_plan(&self) -> Option<&Scenario> {
         self.scenario.as_ref().map(|(plan, _)| &**plan)
     }
 

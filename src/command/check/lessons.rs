@@ -80,7 +80,7 @@ impl Loaded<'_> {
         let mut problems = Vec::new();
         for locale in Locale::all() {
             let Some(words) = self.course.words(entry, locale) else { continue };
-            let mut presenter = LessonPresenter::localized(guide.clone(), words.clone(), locale, 1);
+            let mut presenter = LessonPresenter::new(guide.clone(), words.clone(), locale, 1);
             presenter.read_course_files(entry, self.sources);
             if presenter.has_evidence() {
                 let check = |size| evidence::check(timeline.clone(), presenter.clone(), size);

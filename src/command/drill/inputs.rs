@@ -1,7 +1,6 @@
 //! Reads the files of a drill. Each is read once, so a pipe works and verification sees what the experiments saw.
 
 use crate::args::DrillArgs;
-use crate::command::input;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::io::{IsTerminal as _, Read as _};
@@ -33,7 +32,8 @@ impl Inputs {
     }
 
     pub fn read(&self, path: &str) -> Result<Vec<u8>, String> {
-        let read = |file: &PathBuf| if path == STDIN { read_stdin() } else { input::read(file, MAX_FILE_BYTES) };
+        let read =
+            |file: &PathBuf| if path == STDIN { read_stdin() } else { crate::real_files::read(file, MAX_FILE_BYTES) };
         self.contents.borrow_mut().entry(local_path(path)).or_insert_with_key(read).clone()
     }
 

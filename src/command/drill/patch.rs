@@ -2,10 +2,10 @@
 
 use super::portable;
 use crate::args::DrillArgs;
-use crate::command::input::read_text;
 use crate::command::output::{self, shell_word};
 use crate::command::results::{is_stdout, write_output};
 use crate::drill::Report;
+use crate::real_files::read_text;
 use std::path::{Path, PathBuf};
 
 const MAX_PATCH_BYTES: u64 = 16 << 20;

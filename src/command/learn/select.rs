@@ -58,7 +58,7 @@ impl Selected {
     }
 
     pub fn presenter(&self, guide: Guide, locale: Locale) -> LessonPresenter {
-        let mut presenter = LessonPresenter::localized(guide, self.words.clone(), locale, self.number);
+        let mut presenter = LessonPresenter::new(guide, self.words.clone(), locale, self.number);
         presenter.read_course_files(&self.entry, &self.sources);
         if self.next.is_none() {
             presenter.ends_course();

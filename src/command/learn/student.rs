@@ -1,6 +1,6 @@
 //! Asks a student at a terminal for their id, once, and remembers the answer in the data folder.
 
-use crate::command::{input, stdout};
+use crate::command::stdout;
 use crate::i18n::{Locale, t};
 use crate::session::path::{Access, lessons_folder, write_atomically};
 use std::io::IsTerminal;
@@ -41,7 +41,7 @@ pub(super) fn remember(id: &str) {
 }
 
 fn remembered() -> Option<String> {
-    String::from_utf8(input::read(&lessons_folder()?.join(FILE), MAX_BYTES).ok()?).ok()
+    String::from_utf8(crate::real_files::read(&lessons_folder()?.join(FILE), MAX_BYTES).ok()?).ok()
 }
 
 fn ask(locale: Locale) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Runs the user's own editor for `nano`, `vi` and `edit`, on a private temporary copy of the host's file.
 
 use super::ShellFrontend;
-use crate::command::input::read;
+use crate::real_files::read;
 use crate::session::{EditRequest, EditorNotice, FileCheck, MAX_EDIT_BYTES};
 use std::path::Path;
 use std::process::Command;

@@ -117,10 +117,6 @@ impl Attempt {
     pub(super) fn failed_attempts(&self, step: usize) -> usize {
         self.activity.get(step).map_or(0, |activity| activity.failed_attempts)
     }
-
-    pub(super) fn from_grades(grades: &[Grade]) -> Vec<Self> {
-        grades.iter().cloned().map(Self::from).collect()
-    }
 }
 
 /// The refusal of a recording that was made without `--student`.

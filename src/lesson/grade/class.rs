@@ -5,7 +5,7 @@ use super::gradebook::{Gradebook, Submission};
 use super::trials::StepTrials;
 use super::{Attempt, Challenges, Grade, Outcome};
 use crate::i18n::{Locale, Text, t};
-use crate::lesson::{Course, Language, LessonText, TranslatedCourse};
+use crate::lesson::{LessonText, TranslatedCourse};
 use crate::markup;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
@@ -19,16 +19,6 @@ pub fn pages(course: &TranslatedCourse, attempts: &[Attempt], locale: Locale) ->
     let report = Report { course, locale };
     let students = file_names(attempts).into_iter().zip(attempts.iter().map(|attempt| report.student(attempt)));
     [("class.html".to_owned(), report.class(attempts))].into_iter().chain(students).collect()
-}
-
-/// The class page for bare grades.
-pub fn page(course: &Course, grades: &[Grade], language: Language) -> String {
-    Report { course: &course.into(), locale: language.into() }.class(&Attempt::from_grades(grades))
-}
-
-/// A student's page for a bare grade.
-pub fn student(course: &Course, grade: &Grade, language: Language) -> String {
-    Report { course: &course.into(), locale: language.into() }.student(&grade.clone().into())
 }
 
 /// The file name of a student's page. It is safe in paths and links whatever the recording contains.

@@ -13,11 +13,6 @@ const NAMED_STUDENTS: usize = 5;
 const MIN_HISTORY: usize = 5;
 
 impl Attempt {
-    /// Like [`Attempt::group_localized`], with remarks in English.
-    pub fn group(attempts: Vec<Self>, personal: bool) -> Vec<Self> {
-        Self::group_localized(attempts, personal, Locale::ENGLISH)
-    }
-
     /// Groups a class's attempts by student and lesson, numbers them, and marks the best, the duplicates and identical
     /// histories. With `personal`, a copy of a student's recording under an unrelated file name is refused.
     pub fn group_localized(mut attempts: Vec<Self>, personal: bool, locale: Locale) -> Vec<Self> {

@@ -2,16 +2,11 @@
 
 use super::activity::LineStatus;
 use super::gradebook::{Gradebook, Submission};
-use super::{Attempt, Grade, Outcome};
+use super::{Attempt, Outcome};
 use crate::i18n::Locale;
 use crate::lesson::Course;
 use crate::markup::junit::{self, Case, Status};
 use serde_json::{Value, json};
-
-/// [`attempts_csv`] for bare grades.
-pub fn csv(grades: &[Grade]) -> String {
-    attempts_csv(&Attempt::from_grades(grades))
-}
 
 /// One row per recording. Lines end with LF, and `minutes` is virtual time.
 pub fn attempts_csv(attempts: &[Attempt]) -> String {
@@ -90,18 +85,8 @@ fn quoted(text: &str) -> String {
     if text.contains([',', '"', '\n', '\r']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
 }
 
-/// [`attempts_json`] for bare grades.
-pub fn json(grades: &[Grade]) -> String {
-    attempts_json(&Attempt::from_grades(grades))
-}
-
-/// The grades with their steps and predictions, and each student's result in each lesson.
-pub fn attempts_json(attempts: &[Attempt]) -> String {
-    class_json(attempts, json!([]))
-}
-
 /// Like [`attempts_json`], with the files that were skipped.
-pub(crate) fn class_json(attempts: &[Attempt], skipped: Value) -> String {
+pub fn class_json(attempts: &[Attempt], skipped: Value) -> String {
     let predicted = |item: &super::Predicted| json!({"id": item.id, "option": item.option, "sure": item.sure, "right": item.right, "misconception": item.misconception});
     let step = |step: &super::StepGrade, attempt: &Attempt, index: usize| {
         let lines = attempt.activity.get(index).into_iter().flat_map(|activity| &activity.lines);
@@ -147,11 +132,6 @@ fn students_json(attempts: &[Attempt]) -> Value {
         json!({"student": student, "passed": row.passed(), "points": row.points(), "lessons": lessons.collect::<Value>()})
     });
     students.collect()
-}
-
-/// [`attempts_junit`] for bare grades.
-pub fn junit(grades: &[Grade]) -> String {
-    attempts_junit(&Attempt::from_grades(grades))
 }
 
 /// One test suite per recording, with one test case per step. A duplicate or an identical history is a skipped case.

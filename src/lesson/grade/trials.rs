@@ -150,7 +150,7 @@ impl StepTrials {
 }
 
 fn obstacles(Restored { session, flow, .. }: &Restored, text: &Arc<LessonText>, locale: Locale) -> String {
-    let presenter = LessonPresenter::localized(Guide::at_end(flow.clone(), session), text.clone(), locale, 1);
+    let presenter = LessonPresenter::new(Guide::at_end(flow.clone(), session), text.clone(), locale, 1);
     work::uncounted(|| presenter.obstacles(&Timeline::new(session.clone()))).join(" ")
 }
 

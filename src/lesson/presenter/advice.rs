@@ -206,7 +206,7 @@ mod tests {
         let (mut timeline, mut guide) = Guide::open(&lesson, None, None).unwrap();
         guide.next(&mut timeline);
         guide.answer(&mut timeline, 0, 1);
-        let mut presenter = LessonPresenter::localized(guide, Arc::new(LessonText::default()), Locale::ENGLISH, 5);
+        let mut presenter = LessonPresenter::new(guide, Arc::new(LessonText::default()), Locale::ENGLISH, 5);
         assert_eq!(presenter.guide.flow.phase(), Phase::Works);
         let work_of_goal = |presenter: &mut LessonPresenter, timeline: &mut Timeline| {
             let before = work::spent();

@@ -99,7 +99,7 @@ fn topic_title(topic: &str) -> Text {
 impl LessonPresenter {
     pub(crate) fn for_incident(guide: Guide, dialogue: Dialogue, locale: Locale) -> Self {
         let text = LessonText { title: dialogue.title().render(locale), ..LessonText::default() };
-        let mut presenter = Self::localized(guide, Arc::new(text), locale, 0);
+        let mut presenter = Self::new(guide, Arc::new(text), locale, 0);
         presenter.ends_course();
         presenter.incident = Some(Box::new(dialogue));
         presenter

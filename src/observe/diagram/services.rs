@@ -6,7 +6,7 @@ use super::{Inventory, Name};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::serving::known_state;
-use crate::swarm::control;
+use crate::swarm::controlapi;
 use crate::swarm::object::{Service, Task, TaskState};
 use crate::swarm::store::State;
 use serde::Serialize;
@@ -113,7 +113,7 @@ impl Inventory<'_> {
     }
 
     fn reported_service(&self, index: usize, service: &Arc<Service>, state: &State) -> ServiceSummary {
-        let (swarm, counts) = (&self.swarms[index], control::counts(service, state));
+        let (swarm, counts) = (&self.swarms[index], controlapi::counts(service, state));
         let ports = service.endpoint.ports.iter().flat_map(|ports| ports.iter()).filter(|port| port.ingress);
         let pending: Vec<&Arc<Task>> = state.tasks_of_service(service.key).filter(|task| is_pending(task)).collect();
         let count = pending.len();

@@ -22,7 +22,7 @@ fn a_compacted_log_keeps_only_the_term_of_its_base() {
     assert_eq!(log.entries(4, 6, usize::MAX).map(|found| found.len()), Some(2));
     assert_eq!(log.entries(4, 6, 1).map(|found| found.len()), Some(1), "one entry always fits");
     log.restore(300, 7);
-    assert_eq!((log.first_index(), log.last_index(), log.last_term(), log.is_empty()), (301, 300, 7, true));
+    assert_eq!((log.first_index(), log.last_index(), log.last_term(), log.len()), (301, 300, 7, 0));
 }
 
 #[test]

@@ -6,8 +6,8 @@ use crate::net::HostId;
 use crate::observe::entries::message_text;
 use crate::observe::events::describe;
 use crate::raft::MessageKind;
-use crate::scenario::Plan;
-use crate::scenario::run::{Execution, Options, Run};
+use crate::scenario::Scenario;
+use crate::scenario::run::{Execution, Run, RunOptions};
 use crate::swarm::world::World;
 use crate::swarm::world::event::{Body, Event, Packet};
 use crate::swarm::world::record::TraceEvent;
@@ -28,7 +28,7 @@ enum Row {
 }
 
 /// Centres on the failure, or else on the first election. `None` if there is neither, or if no messages were sent.
-pub(super) fn diagram(plan: &Plan, run: &Run, failure: Option<Time>) -> Option<Value> {
+pub(super) fn diagram(plan: &Scenario, run: &Run, failure: Option<Time>) -> Option<Value> {
     let world = run.session.world();
     let mut elections = world.env.trace.iter().filter(|record| matches!(record.what, TraceEvent::Elected { .. }));
     let focus = failure.or_else(|| Some(elections.find(|record| record.at > Time::ZERO)?.at))?;
@@ -57,9 +57,9 @@ fn notes(world: &World, window: &RangeInclusive<Time>) -> Vec<(Time, Row)> {
 }
 
 /// The trace holds no messages, so this runs the seed again and watches them enter the event queue.
-fn messages(plan: &Plan, seed: u64, window: &RangeInclusive<Time>) -> Vec<(Time, Row)> {
+fn messages(plan: &Scenario, seed: u64, window: &RangeInclusive<Time>) -> Vec<(Time, Row)> {
     let (mut sent, mut in_flight) = (Vec::new(), Vec::<(Time, Arc<Packet>)>::new());
-    let mut execution = Execution::new(plan, &Options { seed: Some(seed), trace: false, ..Options::default() });
+    let mut execution = Execution::new(plan, &RunOptions { seed: Some(seed), trace: false, ..RunOptions::default() });
     if *window.start() > Time::ZERO {
         execution.run_until(*window.start(), &mut |_| {});
     }

@@ -5,8 +5,8 @@ use super::chart::{bar, lane, percent, tick};
 use crate::engine::{Duration, Time};
 use crate::observe::release::traced_state;
 use crate::observe::{Root, View, WorldView};
-use crate::scenario::run::{Execution, Options};
-use crate::scenario::{Outcome, Plan};
+use crate::scenario::run::{Execution, RunOptions};
+use crate::scenario::{Run, Scenario};
 use crate::swarm::object::UpdateState;
 use crate::swarm::world::FaultRole;
 use crate::swarm::world::World;
@@ -223,9 +223,9 @@ fn update_lanes(world: &World, axis: Axis) -> Vec<Value> {
 }
 
 /// Runs a seed and charts it, with a marker at the failure. Also assesses its swarms then, and at the end.
-pub(super) fn record(plan: &Plan, seed: u64, failure: Option<Time>) -> (Outcome, Value, Vec<Value>) {
+pub(super) fn record(plan: &Scenario, seed: u64, failure: Option<Time>) -> (Run, Value, Vec<Value>) {
     let mut recorder = Recorder::default();
-    let options = Options { seed: Some(seed), ..Options::default() };
+    let options = RunOptions { seed: Some(seed), ..RunOptions::default() };
     let mut at_failure = None;
     let execution = Execution::new(plan, &options).with_verdicts();
     let outcome = execution.finish_sampled(plan.duration / TASK_SAMPLES, &mut |session| {

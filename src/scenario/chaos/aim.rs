@@ -5,7 +5,7 @@
 use super::kinds::{Context, GeneratedFault, aimed_weight, all_kinds, needs_task};
 use super::moment::{Moment, MomentKind};
 use super::plan::random_duration;
-use super::{Chaos, Injection, Options, TimedCommand, Timing, settle};
+use super::{Chaos, Injection, TimedCommand, Timing, settle};
 use crate::engine::{Duration, Seed, Stream, Time};
 use crate::net::LinkSpec;
 use crate::observe::{View, WorldView};
@@ -59,7 +59,6 @@ impl Trigger {
 /// Chooses the faults of one seed.
 pub(in crate::scenario) struct Planner<'a> {
     chaos: &'a Chaos,
-    options: &'a Options,
     /// The settings of a healthy link.
     link: LinkSpec,
     /// The kinds of fault, with their weights.
@@ -75,16 +74,15 @@ impl<'a> Planner<'a> {
     /// room for. The others start early, so that those events also meet a cluster that has had faults.
     pub(in crate::scenario) fn new(
         chaos: &'a Chaos,
-        options: &'a Options,
         seed: Seed,
         link: LinkSpec,
         survey: impl FnOnce() -> Survey,
     ) -> Self {
-        if options.timing == Timing::Uniform {
+        if chaos.timing == Timing::Uniform {
             let mut rng = seed.stream("settled chaos", &());
             let trigger = Trigger::at(chaos.from + random_duration(chaos.every, &mut rng));
-            let kinds = options.kinds(chaos, seed).into_iter().map(|kind| (1, kind)).collect();
-            return Self { chaos, options, link, kinds, rng, trigger, affected: BTreeMap::new() };
+            let kinds = chaos.kinds(seed).into_iter().map(|kind| (1, kind)).collect();
+            return Self { chaos, link, kinds, rng, trigger, affected: BTreeMap::new() };
         }
         let mut rng = seed.stream("aimed chaos", &());
         let surveyed = if rng.chance(3, 4) { survey().choose(&mut rng) } else { None };
@@ -96,8 +94,8 @@ impl<'a> Planner<'a> {
                 deadline: rng.between(chaos.from, chaos.from + longest_wait),
             }
         });
-        let kinds = options.kinds(chaos, seed).into_iter().map(|kind| (aimed_weight(kind), kind)).collect();
-        Self { chaos, options, link, kinds, rng, trigger, affected: BTreeMap::new() }
+        let kinds = chaos.kinds(seed).into_iter().map(|kind| (aimed_weight(kind), kind)).collect();
+        Self { chaos, link, kinds, rng, trigger, affected: BTreeMap::new() }
     }
 
     /// The time at which [`Self::observe`] must be called even if nothing happens.
@@ -112,7 +110,7 @@ impl<'a> Planner<'a> {
         world: &'w World,
     ) -> Option<Injection> {
         let now = world.now() - Time::ZERO;
-        if !self.options.settle {
+        if !self.chaos.settle {
             // A daemon can take seconds to stop and to start, so it may still be down after its recovery command.
             self.affected.retain(|host, recovery| *recovery >= now || !daemon_runs(world, host));
         }
@@ -144,7 +142,7 @@ impl<'a> Planner<'a> {
     /// Half of the aimed triggers follow without a pause, to catch the consequences of the previous fault. Each awaits only
     /// some kinds of event, since the first consequence would otherwise always win.
     fn next_trigger(&mut self, previous: Duration) -> Trigger {
-        if self.options.timing == Timing::Uniform {
+        if self.chaos.timing == Timing::Uniform {
             return Trigger::at(previous + random_duration(self.chaos.every, &mut self.rng));
         }
         let mut from = previous;
@@ -173,13 +171,13 @@ impl<'a> Planner<'a> {
         let GeneratedFault { line, recovery, affected } = self.generate(kind, moment, world)?;
         self.affected.extend(affected.iter().map(|host| (host.clone(), ends)));
         let recovery = recovery.map(|line| TimedCommand { at: ends, line });
-        let moment = (self.options.timing == Timing::Events).then_some(moment.kind);
+        let moment = (self.chaos.timing == Timing::Events).then_some(moment.kind);
         Some(Injection { kind, at, line, recovery, moment, hosts: affected, settled_at: None })
     }
 
     /// The start and the length of a fault.
     fn draw_times(&mut self, earliest: Duration) -> Option<(Duration, Duration)> {
-        if self.options.timing == Timing::Uniform {
+        if self.chaos.timing == Timing::Uniform {
             return Some((earliest, random_duration(self.chaos.lasts, &mut self.rng)));
         }
         let latest = self.chaos.until.min(earliest + choose(&MAX_DELAYS, &mut self.rng)?);
@@ -191,7 +189,7 @@ impl<'a> Planner<'a> {
         let containers = WorldView(world).containers();
         let tasks = containers.iter().filter(|container| container.running && !container.service.is_empty());
         let replicas = tasks.clone().filter(|task| moment.service.is_none_or(|service| service == &*task.service));
-        let favoured = match self.options.timing {
+        let favoured = match self.chaos.timing {
             Timing::Uniform => Favoured::default(),
             Timing::Events => Favoured {
                 involved: moment.host,
@@ -202,7 +200,7 @@ impl<'a> Planner<'a> {
         let mut available: Vec<&str> = self.chaos.targets.iter().map(String::as_str).collect();
         available.retain(|host| !self.affected.contains_key(*host));
         let mut candidates = available.clone();
-        if self.options.settle {
+        if self.chaos.settle {
             // The recovery would bring back a host that a step has stopped.
             candidates.retain(|name| world.host_named(name).is_some_and(|host| settle::is_up(world.host(host))));
         }
@@ -219,7 +217,7 @@ impl<'a> Planner<'a> {
             spared: hosts.iter().copied().filter(|host| !is_target(host)).collect(),
             victim,
             peer: favoured.choose(&others, &mut self.rng),
-            group: self.options.group_of(victim),
+            group: self.chaos.group_of(victim),
             available,
             hosts,
             max_affected: self.spare_hosts(),

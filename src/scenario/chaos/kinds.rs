@@ -11,8 +11,6 @@ use crate::session::shell::amount::Share;
 pub struct Kind {
     /// The name in `faults = [..]`.
     pub word: &'static str,
-    /// A description for the documentation.
-    pub about: &'static str,
     /// Generates a fault against `context.victim`, or `None` if the kind does not apply.
     pub(super) draw: fn(&Context, &mut Stream) -> Option<GeneratedFault>,
 }
@@ -55,14 +53,12 @@ impl GeneratedFault {
 pub const KINDS: &[Kind] = &[
     Kind {
         word: "kill",
-        about: "the host loses power and later boots again",
         draw: |context, _| {
             GeneratedFault::on_victim(context, format!("kill {}", context.victim), format!("boot {}", context.victim))
         },
     },
     Kind {
         word: "kill daemon",
-        about: "the Docker daemon is killed with SIGKILL and later restarted; its containers keep running",
         draw: |context, _| {
             GeneratedFault::on_victim(
                 context,
@@ -73,7 +69,6 @@ pub const KINDS: &[Kind] = &[
     },
     Kind {
         word: "stop daemon",
-        about: "the Docker daemon and its containers shut down cleanly; the daemon is later restarted",
         draw: |context, _| {
             GeneratedFault::on_victim(
                 context,
@@ -84,7 +79,6 @@ pub const KINDS: &[Kind] = &[
     },
     Kind {
         word: "pause",
-        about: "the host's processes are suspended and later resumed",
         draw: |context, _| {
             GeneratedFault::on_victim(
                 context,
@@ -93,25 +87,12 @@ pub const KINDS: &[Kind] = &[
             )
         },
     },
-    Kind {
-        word: "partition",
-        about: "a network partition separates some targets, and a random subset of the other hosts, from the rest",
-        draw: partition,
-    },
-    Kind {
-        word: "cut",
-        about: "packets from the host to one other host are dropped, in that direction only",
-        draw: cut,
-    },
-    Kind {
-        word: "link",
-        about: "the link to one other host has high latency (50ms to 1s) and packet loss (0% to 30%)",
-        draw: link,
-    },
-    Kind { word: "disk", about: "each write to the host's disk takes 50ms to 2s", draw: disk },
+    Kind { word: "partition", draw: partition },
+    Kind { word: "cut", draw: cut },
+    Kind { word: "link", draw: link },
+    Kind { word: "disk", draw: disk },
     Kind {
         word: "disk full",
-        about: "the host cannot create containers, images or volumes until space is freed",
         draw: |context, _| {
             GeneratedFault::on_victim(
                 context,
@@ -120,37 +101,27 @@ pub const KINDS: &[Kind] = &[
             )
         },
     },
-    Kind { word: "flap", about: "the link to one other host goes down and up every 1s to 10s", draw: flap },
+    Kind { word: "flap", draw: flap },
 ];
 
 pub(super) const KILL_LABEL: &str = "kill label";
 
 /// Kinds that are generated only if `faults` names them.
 const OPT_IN: &[Kind] = &[
-    Kind {
-        word: "crash",
-        about: "a task on the host exits with an error",
-        draw: |context, draw| task(context, draw, "", "crash $task exit 1"),
-    },
-    Kind {
-        word: "unhealthy",
-        about: "a healthy task on the host starts to fail its health check",
-        draw: |context, draw| task(context, draw, " -f health=healthy", "unhealthy $task"),
-    },
+    Kind { word: "crash", draw: |context, draw| task(context, draw, "", "crash $task exit 1") },
+    Kind { word: "unhealthy", draw: |context, draw| task(context, draw, " -f health=healthy", "unhealthy $task") },
     Kind {
         word: "registry",
-        about: "the host cannot reach the image registry",
         draw: |context, _| {
             let host = context.victim;
             GeneratedFault::on_victim(context, format!("registry down for {host}"), format!("registry up for {host}"))
         },
     },
-    Kind { word: "clock", about: "the host's clock is 1s to 36h ahead or behind", draw: clock },
-    Kind { word: "block", about: "a firewall on the host blocks one of Swarm's ports", draw: block },
-    Kind { word: KILL_LABEL, about: "all targets with the same value of `label` lose power", draw: kill_group },
+    Kind { word: "clock", draw: clock },
+    Kind { word: "block", draw: block },
+    Kind { word: KILL_LABEL, draw: kill_group },
     Kind {
         word: "disk exhausted",
-        about: "the host's disk is full, and a manager stops because its Raft log has run out of space",
         draw: |context, _| {
             let host = context.victim;
             GeneratedFault::on_victim(context, format!("disk {host} exhausted"), format!("disk {host} ok"))

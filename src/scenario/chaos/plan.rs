@@ -1,7 +1,7 @@
 //! Generates the faults of a run, each from its own random stream and independently of the cluster's state.
 
 use super::kinds::{Context, GeneratedFault, all_kinds};
-use super::{Chaos, MomentKind, Options};
+use super::{Chaos, MomentKind};
 use crate::engine::{Duration, Seed, Stream, Time};
 use crate::net::LinkSpec;
 
@@ -41,11 +41,6 @@ impl Injection {
     }
 }
 
-/// Every command of a run's chaos, in order. `hosts` are those of the cluster, and `link` describes a healthy link.
-pub fn plan(chaos: &Chaos, seed: Seed, hosts: &[&str], link: LinkSpec) -> Vec<TimedCommand> {
-    commands(&draw(chaos, &Options::default(), seed, hosts, link)).into_iter().map(|(command, _)| command).collect()
-}
-
 /// Faults and recoveries in order of time. The command that injects a fault comes with that fault.
 pub(in crate::scenario) fn commands(faults: &[Injection]) -> Vec<(TimedCommand, Option<&Injection>)> {
     let mut commands = Vec::new();
@@ -57,14 +52,8 @@ pub(in crate::scenario) fn commands(faults: &[Injection]) -> Vec<(TimedCommand, 
     commands
 }
 
-pub(in crate::scenario) fn draw(
-    chaos: &Chaos,
-    options: &Options,
-    seed: Seed,
-    hosts: &[&str],
-    link: LinkSpec,
-) -> Vec<Injection> {
-    let kinds = options.kinds(chaos, seed);
+pub(in crate::scenario) fn draw(chaos: &Chaos, seed: Seed, hosts: &[&str], link: LinkSpec) -> Vec<Injection> {
+    let kinds = chaos.kinds(seed);
     let mut faults = Vec::new();
     // The affected hosts, each with its recovery time.
     let mut affected: Vec<(Duration, String)> = Vec::new();
@@ -87,7 +76,7 @@ pub(in crate::scenario) fn draw(
         }
         let victim = available.remove(rng.below(available.len() as u64) as usize);
         let kind_name = kinds[rng.below(kinds.len() as u64) as usize];
-        let group = options.group_of(victim);
+        let group = chaos.group_of(victim);
         let context = Context {
             victim,
             peer: None,

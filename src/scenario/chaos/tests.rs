@@ -13,8 +13,16 @@ fn link() -> LinkSpec {
     LinkSpec { latency: Duration::from_micros(500), jitter: Duration::from_micros(200), ..LinkSpec::default() }
 }
 
+fn plan(chaos: &Chaos, seed: Seed, hosts: &[&str], link: LinkSpec) -> Vec<TimedCommand> {
+    commands(&draw(chaos, seed, hosts, link)).into_iter().map(|(command, _)| command).collect()
+}
+
 fn chaos() -> Chaos {
     Chaos {
+        timing: Timing::Uniform,
+        settle: false,
+        subset: false,
+        groups: Vec::new(),
         from: Duration::from_secs(30),
         until: Duration::from_minutes(20),
         every: Duration::from_secs(10),

@@ -12,7 +12,7 @@ fn accepted_keys() -> KeySets {
     let file = File::new(REFERENCE);
     let parsed = file.table();
     let top = Table::new(&file, parsed.get_ref(), (0, 0), "the file");
-    assert_eq!(read_plan("reference.toml", &file, &top, &no_files).name, "every-key");
+    assert_eq!(read_scenario("reference.toml", &file, &top, &no_files).name, "every-key");
     top.done();
     let keys = file.accepted_keys.take().into_iter().map(BTreeSet::from_iter).collect();
     assert_eq!(file.into_problems(), []);
@@ -54,9 +54,9 @@ fn the_schema_has_the_tables_and_fault_kinds_of_the_reader() {
     assert_eq!(schema["definitions"]["fault"]["enum"], chaos::all_kinds().map(|kind| kind.word).collect::<Value>());
 }
 
-fn with_step(run: &str) -> Result<Plan, ScenarioErrors> {
+fn with_step(run: &str) -> Result<Scenario, ScenarioErrors> {
     let head = "format = 1\nname = 'x'\nduration = '2m'\n[cluster]\nmanagers = 3\nworkers = 2\n";
-    Plan::parse("x.toml", &format!("{head}[[step]]\nat = '1s'\nrun = '''{run} '''\n"))
+    Scenario::parse("x.toml", &format!("{head}[[step]]\nat = '1s'\nrun = '''{run} '''\n"))
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn a_typo_beside_a_variable_is_reported_at_load() {
 #[test]
 fn a_host_from_a_variable_is_checked_when_the_step_runs() {
     let plan = with_step("for h in w1 m9; do kill $h daemon; done").unwrap();
-    let mut session = crate::session::Session::new(&super::super::run::data_centre(&plan, &Default::default()));
+    let mut session = crate::session::Session::new(&plan.config_with(&Default::default()));
     let terminal = session.open(crate::net::HostId(0), None);
     session.type_lines(terminal, &plan.steps[0].run).unwrap();
     let output: String = session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();

@@ -9,10 +9,10 @@ use super::{Candidate, Comparison, Sample, with_shuffled_ties};
 use crate::engine::{Duration, Seed, Time};
 use crate::i18n::{Text, t};
 use crate::scenario::run::releases::ReleaseLog;
-use crate::scenario::run::{Execution, Options};
+use crate::scenario::run::{Execution, RunOptions};
 use crate::scenario::sweep::{Seeds, Shard, digest};
 use crate::scenario::warning::WarningKind;
-use crate::scenario::{Outcome, Plan, Warning};
+use crate::scenario::{Run, Scenario, Warning};
 use crate::session::rerun::{Deviation, DeviationKind, Pinned, Repetition, Settings, UserInputs};
 use crate::session::shell::ShellError;
 use crate::session::{Recording, ScenarioRun, Session};
@@ -27,7 +27,7 @@ pub(crate) struct Experiment {
     /// The name of the recording's file.
     file: String,
     start: Arc<WorldConfig>,
-    scenario: Option<(Plan, ScenarioRun)>,
+    scenario: Option<(Scenario, ScenarioRun)>,
     user: UserInputs,
     /// Tells its shards from those of another session.
     digest: String,
@@ -43,7 +43,7 @@ impl Experiment {
         let recording = session.recording();
         let mut scenario = None;
         if let Some(run) = &session.experiment_setup().scenario {
-            let mut plan = Plan::from_source(&run.source).map_err(|reason| t!(seeds_no_scenario, reason))?;
+            let mut plan = Scenario::from_source(&run.source).map_err(|reason| t!(seeds_no_scenario, reason))?;
             plan.files = run.files(&recording.inputs);
             scenario = Some((plan, run.clone()));
         }
@@ -57,7 +57,7 @@ impl Experiment {
         })
     }
 
-    pub(crate) fn plan(&self) -> Option<&Plan> {
+    pub(crate) fn plan(&self) -> Option<&Scenario> {
         self.scenario.as_ref().map(|(plan, _)| plan)
     }
 
@@ -170,7 +170,7 @@ impl Experiment {
         let mut results = Sample { warnings: Some(Vec::new()), ..Sample::default() };
         let session = if let Some((plan, run)) = &self.scenario {
             let plan = if has_own_seed { plan.clone() } else { with_shuffled_ties(plan) };
-            let options = Options { trace: self.user.need_trace(), ..Options::of_sweep(seed) };
+            let options = RunOptions { trace: self.user.need_trace(), ..RunOptions::of_sweep(seed) };
             let mut equivalent = plan.clone();
             equivalent.setup.extend(policy.commands.iter().cloned());
             let mut execution = Execution::new(&plan, &options).pinned(&pinned, &equivalent);
@@ -182,7 +182,7 @@ impl Experiment {
             }
             let outcome = execution.outcome();
             results = scenario_results(&plan, run, &outcome)?;
-            outcome.run.session
+            outcome.session
         } else {
             let mut config = WorldConfig { seed: Seed(seed), ..(*self.start).clone() };
             config.settings.shuffle_ties |= !has_own_seed;
@@ -221,7 +221,7 @@ fn digest_of(recording: &Recording, scenario: Option<&ScenarioRun>) -> String {
 }
 
 /// The checks, measures and warnings of a scenario's run. After a fork, only the failures of its commands mean anything.
-fn scenario_results(plan: &Plan, run: &ScenarioRun, outcome: &Outcome) -> Result<Sample, String> {
+fn scenario_results(plan: &Scenario, run: &ScenarioRun, outcome: &Run) -> Result<Sample, String> {
     let results = Sample::of_outcome(plan, outcome)?;
     if !run.is_forked {
         return Ok(results);

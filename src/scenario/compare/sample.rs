@@ -4,9 +4,9 @@ use super::lifecycle::Lifecycles;
 use super::meter::{latency, seconds};
 use super::{Meter, Metric, rounded};
 use crate::engine::Seed;
-use crate::scenario::run::Options;
+use crate::scenario::run::RunOptions;
 use crate::scenario::run::releases::MissedRelease;
-use crate::scenario::{EndCondition, ExpectationOutcome, Measure, Outcome, Plan, Warning};
+use crate::scenario::{EndCondition, ExpectationOutcome, Measure, Run, Scenario, Warning};
 use crate::session::Session;
 use crate::swarm::world::World;
 use serde::{Deserialize, Serialize};
@@ -57,7 +57,7 @@ pub(crate) struct OwnMeasure {
 
 impl OwnMeasure {
     /// The durations, then the numbers.
-    pub(super) fn all(plan: &Plan) -> Vec<Self> {
+    pub(super) fn all(plan: &Scenario) -> Vec<Self> {
         let durations = plan.measures.iter().filter(|measure| is_declared(measure));
         let durations = durations.map(|measure| Self { name: measure.name.clone(), duration: true });
         durations.chain(plan.values.iter().map(|value| Self { name: value.name.clone(), duration: false })).collect()
@@ -107,6 +107,7 @@ pub struct Sample {
 
 impl Sample {
     /// The metric with this JSON key, such as `nodes_used`, if it applies to the run.
+    #[cfg(feature = "internals")]
     pub fn get(&self, key: &str) -> Option<f64> {
         self.metrics[Metric::ALL.iter().position(|metric| metric.key() == key)?].value
     }
@@ -125,9 +126,9 @@ impl Sample {
     }
 
     /// Runs a plan. Fails with the limit or the invariant that stopped it early.
-    pub(super) fn take(plan: &Plan, seed: u64, observer: &mut dyn FnMut(&World)) -> Result<Self, String> {
+    pub(super) fn take(plan: &Scenario, seed: u64, observer: &mut dyn FnMut(&World)) -> Result<Self, String> {
         let mut sampler = Sampler::new(plan, seed);
-        let run = plan.run_observed(&Options::of_sweep(seed), &mut |session| {
+        let run = plan.run_observed(&RunOptions::of_sweep(seed), &mut |session| {
             sampler.observe(session.world());
             observer(session.world());
         });
@@ -135,7 +136,7 @@ impl Sample {
     }
 
     /// The results of a plan's own checks and measures. Fails with the limit or the invariant that stopped the run early.
-    pub(super) fn of_outcome(plan: &Plan, run: &Outcome) -> Result<Self, String> {
+    pub(super) fn of_outcome(plan: &Scenario, run: &Run) -> Result<Self, String> {
         if let Some(reason) = &run.broken {
             return Err(reason.clone());
         }
@@ -167,7 +168,7 @@ pub(super) struct Sampler {
 }
 
 impl Sampler {
-    pub(super) fn new(plan: &Plan, seed: u64) -> Self {
+    pub(super) fn new(plan: &Scenario, seed: u64) -> Self {
         let lifecycles = match plan.workload.names().len() {
             0 | 1 => Lifecycles::default(),
             count => Lifecycles::by_workload(count, plan.workload.membership(Seed(seed))),
@@ -204,7 +205,7 @@ impl Sampler {
 }
 
 /// The numbers of failed and inconclusive checks. An inconclusive one might have failed.
-fn checks(run: &Outcome) -> [(Metric, Reading); 2] {
+fn checks(run: &Run) -> [(Metric, Reading); 2] {
     let count = |is_counted: fn(&&ExpectationOutcome) -> bool| run.judgements.iter().filter(is_counted).count();
     let failed = count(|outcome| matches!(outcome, ExpectationOutcome::Failed { .. }))
         + run.outputs.iter().filter(|mismatches| !mismatches.is_empty()).count();

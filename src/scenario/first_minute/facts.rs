@@ -6,7 +6,7 @@ use crate::engine::{Duration, Time};
 use crate::observe::diagram::shown_failures;
 use crate::observe::release::Release;
 use crate::session::Session;
-use crate::swarm::control;
+use crate::swarm::controlapi;
 use crate::swarm::daemon::engine::{Container, ContainerState};
 use crate::swarm::daemon::image::without_digest;
 use crate::swarm::object::{Node, NodeState, Service, TaskState};
@@ -110,7 +110,7 @@ impl<'a> Facts<'a> {
             connected,
             is_manager_starting: members.iter().any(|member| member.host.daemon == DaemonState::Starting),
             running: world.hosts().iter().flat_map(|host| replicas_on(host)).count() as u64,
-            desired: control::counts(service, store).desired_tasks,
+            desired: controlapi::counts(service, store).desired_tasks,
         })
     }
 

@@ -2,7 +2,8 @@
 
 use super::*;
 use crate::predicate::Condition;
-use crate::scenario::{OutputRule, RunRule, StepRef};
+use crate::scenario::measure::RunRule;
+use crate::scenario::{OutputRule, StepRef};
 
 const T: Verdict = Verdict::True;
 const F: Verdict = Verdict::False;

@@ -1,14 +1,14 @@
 //! Hands a workload's commands to a run as they fall due.
 
 use crate::engine::{Seed, Time};
-use crate::scenario::plan::Origin;
+use crate::scenario::definition::Origin;
 use crate::scenario::workload::{Feed, client_host};
-use crate::scenario::{Plan, Step};
+use crate::scenario::{Scenario, Step};
 use crate::session::PreparedLine;
 use std::collections::BTreeSet;
 
 pub(super) struct DueCommand {
-    /// Its position in [`Plan::schedule`].
+    /// Its position in [`Scenario::schedule`].
     pub(super) number: usize,
     pub(super) origin: Origin,
     pub(super) definition: Step,
@@ -18,7 +18,7 @@ pub(super) struct DueCommand {
 pub(super) struct Arrivals<'a> {
     feed: Feed<'a>,
     host: &'a str,
-    /// The position of the next command in [`Plan::schedule`].
+    /// The position of the next command in [`Scenario::schedule`].
     number: usize,
     /// How many commands that schedule lists before the set-up commands. They are counted only if there are some.
     pub(super) before_setup: usize,
@@ -28,7 +28,7 @@ pub(super) struct Arrivals<'a> {
 
 impl<'a> Arrivals<'a> {
     /// `fixed_steps` is the number of all other steps.
-    pub(super) fn new(plan: &'a Plan, seed: Seed, fixed_steps: usize) -> Self {
+    pub(super) fn new(plan: &'a Scenario, seed: Seed, fixed_steps: usize) -> Self {
         let feed = || plan.workload.feed(seed, plan.duration);
         Self {
             feed: feed(),

@@ -8,9 +8,9 @@ use crate::engine::Time;
 use crate::observe::WorldView;
 use crate::predicate::Claim;
 use crate::scenario::chaos::settle::Stall;
-use crate::scenario::plan::Origin;
+use crate::scenario::definition::Origin;
 use crate::scenario::warning::{Warning, WarningKind, Warnings};
-use crate::scenario::{EndCondition, ExpectationOutcome, Measured, OutputRule, Plan, Step};
+use crate::scenario::{EndCondition, ExpectationOutcome, Measured, OutputRule, Scenario, Step};
 use crate::session::{FailedCommand, Session, TerminalId};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,7 +66,7 @@ pub(super) struct Finished<'a> {
 }
 
 pub(super) struct Audit<'a> {
-    plan: &'a Plan,
+    plan: &'a Scenario,
     /// The origin of each step.
     origins: Vec<Origin>,
     /// Whether each step has completed at least once.
@@ -79,7 +79,7 @@ pub(super) struct Audit<'a> {
 }
 
 impl<'a> Audit<'a> {
-    pub(super) fn new(plan: &'a Plan, origins: Vec<Origin>) -> Self {
+    pub(super) fn new(plan: &'a Scenario, origins: Vec<Origin>) -> Self {
         Self {
             plan,
             finished: vec![false; origins.len()],
@@ -228,7 +228,7 @@ impl<'a> Audit<'a> {
         }
     }
 
-    /// See [`Plan::follows`].
+    /// See [`Scenario::follows`].
     pub(super) fn follows(&self, step: usize) -> bool {
         self.plan.follows(step)
     }
@@ -319,7 +319,7 @@ impl<'a> Audit<'a> {
 
     /// Warns about an expectation that passed. `index` counts the `sometimes` expectations last.
     pub(super) fn doubt_expectation(&mut self, index: usize, doubt: &Doubt) {
-        let Plan { lines, sometimes, .. } = self.plan;
+        let Scenario { lines, sometimes, .. } = self.plan;
         let line = lines.expectations.iter().chain(&lines.sometimes).nth(index).copied();
         let Some(expectation) = self.plan.expectations.iter().chain(sometimes).nth(index) else { return };
         self.doubt(&expectation.name, line, doubt);

@@ -1,10 +1,10 @@
 //! The negative control: a run in which the application is destroyed for good, so that checks of its health must fail.
 
-use super::{Execution, Options, Outcome};
+use super::{Execution, Run, RunOptions};
 use crate::engine::Time;
 use crate::predicate::Claim;
 use crate::scenario::warning::{Warning, WarningKind};
-use crate::scenario::{EndCondition, ExpectationOutcome, Measured, Plan, Threshold, When};
+use crate::scenario::{EndCondition, ExpectationOutcome, Measured, Scenario, Threshold, When};
 use serde::{Deserialize, Serialize};
 
 /// The result of the negative control.
@@ -39,18 +39,18 @@ struct HealthCheck<'a> {
     line: Option<usize>,
 }
 
-impl Plan {
+impl Scenario {
     /// In strict mode, warns in the observations of a run that passed if it would also have passed during an outage.
     ///
     /// The outage begins with the run's first fault, or at the start if it has none.
-    pub(crate) fn add_negative_control(&self, outcome: &mut Outcome) {
+    pub(crate) fn add_negative_control(&self, outcome: &mut Run) {
         if self.strict {
             let control = self.run_control(outcome).map_or_else(Control::Skipped, Control::Ran);
             outcome.observations.control = Some(control);
         }
     }
 
-    fn run_control(&self, outcome: &mut Outcome) -> Result<Detections, SkipReason> {
+    fn run_control(&self, outcome: &mut Run) -> Result<Detections, SkipReason> {
         if self.accepted.contains(&WarningKind::UndetectedOutage) {
             return Err(SkipReason::Accepted);
         }
@@ -60,7 +60,7 @@ impl Plan {
         let from = outcome.first_fault.unwrap_or(Time::ZERO);
         let checks = self.health_checks(outcome, from);
         let first = checks.first().ok_or(SkipReason::NoHealthCheck)?;
-        let mut execution = Execution::new(self, &Options::of_sweep(outcome.seed));
+        let mut execution = Execution::new(self, &RunOptions::of_sweep(outcome.seed));
         execution.run_until(from, &mut |_| {});
         execution.destroy_application();
         let control = execution.finish(&mut |_| {});
@@ -84,7 +84,7 @@ impl Plan {
         Ok(self.detections(&control))
     }
 
-    fn detections(&self, outcome: &Outcome) -> Detections {
+    fn detections(&self, outcome: &Run) -> Detections {
         let lacks_data = |line: Option<usize>| {
             let mut warnings = outcome.observations.warnings.iter().flatten();
             warnings.any(|warning| warning.kind == WarningKind::NoData && warning.line == line)
@@ -102,7 +102,7 @@ impl Plan {
     }
 
     /// Whether every check passes, with data, if this run is the whole sweep.
-    fn passes(&self, outcome: &Outcome) -> bool {
+    fn passes(&self, outcome: &Run) -> bool {
         let Detections { checks, thresholds } = self.detections(outcome);
         outcome.broken.is_none()
             && !checks.contains(&true)
@@ -114,7 +114,7 @@ impl Plan {
     ///
     /// One that was decided earlier only confirms the setup. The exception is an `eventually` whose window includes the fault,
     /// if no other check covers that.
-    fn health_checks(&self, outcome: &Outcome, from: Time) -> Vec<HealthCheck<'_>> {
+    fn health_checks(&self, outcome: &Run, from: Time) -> Vec<HealthCheck<'_>> {
         let decided_at = |index: usize| match self.expectations[index].when {
             When::Eventually(..) => outcome.held_at[index],
             when => Some(Time::ZERO + when.span().1),

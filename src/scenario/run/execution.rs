@@ -6,9 +6,9 @@ use super::notes::Note;
 use super::releases::Update;
 use super::runner::{Runner, TIME_RESOLUTION};
 use super::verdicts::VerdictLog;
-use super::{Observations, Options, Outcome, PlannedFaults, Run};
+use super::{Observations, PlannedFaults, Run, RunOptions};
 use crate::engine::{Duration, Time};
-use crate::scenario::{ExpectationOutcome, Plan, chaos};
+use crate::scenario::{ExpectationOutcome, Scenario, chaos};
 use crate::session::Session;
 use crate::session::rerun::Pinned;
 use crate::session::undisturbed::Undisturbed;
@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 
 /// A run in progress.
 pub(crate) struct Execution<'a> {
-    plan: &'a Plan,
+    plan: &'a Scenario,
     session: Session,
     planned: PlannedFaults,
     verdicts: Option<VerdictLog>,
@@ -34,7 +34,7 @@ fn may_pause(now: Time, end: Time) -> bool {
 }
 
 impl<'a> Execution<'a> {
-    pub(crate) fn new(plan: &'a Plan, options: &Options) -> Self {
+    pub(crate) fn new(plan: &'a Scenario, options: &RunOptions) -> Self {
         let config = plan.config_with(options);
         let planned = plan.plan_faults(&config);
         let mut runner = Runner::new(plan, &config, &planned.faults);
@@ -50,7 +50,7 @@ impl<'a> Execution<'a> {
 
     /// Makes these settings at the start, and keeps the steps from changing them. `equivalent` is the plan with set-up
     /// commands for the same settings, which the reruns that judge a release need.
-    pub(crate) fn pinned(mut self, pinned: &Pinned, equivalent: &'a Plan) -> Self {
+    pub(crate) fn pinned(mut self, pinned: &Pinned, equivalent: &'a Scenario) -> Self {
         self.session.pin(pinned);
         Self { plan: equivalent, ..self }
     }
@@ -119,7 +119,7 @@ impl<'a> Execution<'a> {
     }
 
     /// Like [`Self::finish`], and also calls `observer` at this interval, since an idle cluster has no events.
-    pub(crate) fn finish_sampled(mut self, every: Duration, observer: &mut dyn FnMut(&Session)) -> Outcome {
+    pub(crate) fn finish_sampled(mut self, every: Duration, observer: &mut dyn FnMut(&Session)) -> Run {
         let mut next = Time::ZERO + every;
         while every > Duration::ZERO && next < self.end && self.stop_reason.is_none() {
             self.run_until(next, observer);
@@ -129,14 +129,14 @@ impl<'a> Execution<'a> {
     }
 
     /// Runs to the end.
-    pub(crate) fn finish(mut self, observer: &mut dyn FnMut(&Session)) -> Outcome {
+    pub(crate) fn finish(mut self, observer: &mut dyn FnMut(&Session)) -> Run {
         self.run_until(self.end, observer);
         self.outcome()
     }
 
     /// The outcome of a run that has ended.
-    pub(crate) fn outcome(self) -> Outcome {
-        let Self { plan, mut session, planned, mut verdicts, mut runner, stop_reason: broken, is_control, .. } = self;
+    pub(crate) fn outcome(self) -> Run {
+        let Self { plan, session, planned, mut verdicts, mut runner, stop_reason: broken, is_control, .. } = self;
         let PlannedFaults { faults, mut stall } = planned;
         if let Some(verdicts) = verdicts.as_mut().filter(|_| broken.is_none()) {
             verdicts.sample(&session);
@@ -202,9 +202,16 @@ impl<'a> Execution<'a> {
         let services_stayed_defined = first_fault.is_some_and(|at| review.ledger.services_stayed_defined(at, &session));
         let seed = session.world().env.seed.0;
         let Runner { printed, quiet, commands, retries, .. } = runner;
-        session.step_commands = Some(commands.into());
-        Outcome {
-            run: Run { seed, session, printed, quiet, judgements, measured, outputs, broken },
+        Run {
+            seed,
+            session,
+            printed,
+            quiet,
+            judgements,
+            measured,
+            outputs,
+            broken,
+            commands,
             faults,
             observations,
             first_fault,

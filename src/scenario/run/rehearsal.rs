@@ -6,7 +6,7 @@ use super::runner::Runner;
 use crate::engine::Time;
 use crate::scenario::chaos::settle::{Stall, Wait};
 use crate::scenario::chaos::{self, Chaos, Injection, Planner, Survey};
-use crate::scenario::{EndCondition, MAX_FAULTS, Plan, Step};
+use crate::scenario::{EndCondition, MAX_FAULTS, Scenario, Step};
 use crate::session::Session;
 use crate::swarm::world::WorldConfig;
 
@@ -21,15 +21,14 @@ pub(in crate::scenario) struct PlannedFaults {
 /// The faults of `timing = "events"` or `settle = true`.
 ///
 /// Planning ends early if an invariant breaks or a limit is reached. The real run then stops at the same point, and reports it.
-pub(in crate::scenario) fn rehearse_faults(plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> PlannedFaults {
+pub(in crate::scenario) fn rehearse_faults(plan: &Scenario, chaos: &Chaos, config: &WorldConfig) -> PlannedFaults {
     let plan = without_checks(plan);
     inject_faults(&mut Rehearsal::new(&plan, config), &plan, chaos, config)
 }
 
-fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> PlannedFaults {
+fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Scenario, chaos: &Chaos, config: &WorldConfig) -> PlannedFaults {
     let host = plan.cluster.hosts.first().map_or("", |host| &host.name);
-    let mut planner =
-        Planner::new(chaos, &plan.chaos_options, config.seed, config.link, || survey(plan, chaos, config));
+    let mut planner = Planner::new(chaos, config.seed, config.link, || survey(plan, chaos, config));
     let end = Time::ZERO + plan.duration;
     let mut wait = plan.has_settled_chaos().then(|| Wait::before(chaos));
     let mut stalls = Vec::new();
@@ -68,7 +67,7 @@ fn inject_faults(rehearsal: &mut Rehearsal<'_>, plan: &Plan, chaos: &Chaos, conf
     PlannedFaults { faults: rehearsal.runner.retries.faults.clone(), stall }
 }
 
-fn survey(plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> Survey {
+fn survey(plan: &Scenario, chaos: &Chaos, config: &WorldConfig) -> Survey {
     let mut survey = Survey::default();
     let mut rehearsal = Rehearsal::new(plan, config);
     let end = Time::ZERO + chaos.until;
@@ -86,7 +85,7 @@ fn survey(plan: &Plan, chaos: &Chaos, config: &WorldConfig) -> Survey {
 }
 
 /// Checks and measures only read the world, so leaving them out saves time and changes no event.
-pub(super) fn without_checks(plan: &Plan) -> Plan {
+pub(super) fn without_checks(plan: &Scenario) -> Scenario {
     let mut plan = plan.clone();
     plan.expectations.clear();
     plan.sometimes.clear();
@@ -104,7 +103,7 @@ struct Rehearsal<'a> {
 }
 
 impl<'a> Rehearsal<'a> {
-    fn new(plan: &'a Plan, config: &WorldConfig) -> Self {
+    fn new(plan: &'a Scenario, config: &WorldConfig) -> Self {
         let mut session = Session::new(config);
         let mut runner = Runner::new(plan, config, &[]);
         runner.set_up(&mut session, plan);
@@ -133,7 +132,7 @@ impl<'a> Rehearsal<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::run::Options;
+    use crate::scenario::run::RunOptions;
 
     /// Has every source of steps: timed, following, repeating, a workload and a policy's set-up.
     const SCENARIO: &str = r#"format = 1
@@ -161,10 +160,10 @@ step = [
     }
 
     fn assert_repeats(text: &str) {
-        let plan = Plan::parse("busy.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()));
+        let plan = Scenario::parse("busy.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()));
         let unchecked = without_checks(&plan);
         for seed in 0..6 {
-            let options = Options::of_sweep(seed);
+            let options = RunOptions::of_sweep(seed);
             let config = plan.config_with(&options);
             let mut rehearsal = Rehearsal::new(&unchecked, &config);
             let faults = inject_faults(&mut rehearsal, &unchecked, plan.chaos.as_ref().unwrap(), &config).faults;

@@ -18,11 +18,11 @@ use crate::engine::{Duration, Time};
 use crate::observe::WorldView;
 use crate::predicate::Watcher;
 use crate::scenario::chaos::Injection;
-use crate::scenario::plan::Origin;
+use crate::scenario::definition::Origin;
 use crate::scenario::value::Sampler;
 use crate::scenario::warning::WarningKind;
 use crate::scenario::{
-    EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, Plan, Side, Step, Warning, When,
+    EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, Scenario, Side, Step, Warning, When,
 };
 use crate::session::{Session, StepCommands, Stop, TerminalId, Transcript};
 use crate::swarm::world::WorldConfig;
@@ -73,7 +73,7 @@ pub(super) struct Runner<'a> {
     terminals: Vec<Option<TerminalId>>,
     /// The running steps.
     active: Vec<ActiveStep>,
-    /// The steps that have ended while their loads run on in the background, with their positions in [`Plan::schedule`].
+    /// The steps that have ended while their loads run on in the background, with their positions in [`Scenario::schedule`].
     senders: BTreeMap<TerminalId, (usize, usize)>,
     /// The output and exit status of each repeating step's previous run.
     previous_results: Vec<Option<(String, i32)>>,
@@ -100,7 +100,7 @@ struct TrackedMeasure {
 
 impl<'a> Runner<'a> {
     /// Creates a runner for the plan's steps and workload, and for these random faults.
-    pub(super) fn new(plan: &'a Plan, config: &WorldConfig, faults: &[Injection]) -> Self {
+    pub(super) fn new(plan: &'a Scenario, config: &WorldConfig, faults: &[Injection]) -> Self {
         let (origins, steps): (Vec<_>, Vec<_>) = plan.schedule_in(config, faults).into_iter().unzip();
         let expectations = plan.expectations.iter().chain(&plan.sometimes);
         let samplers: Vec<Sampler> = plan.values.iter().map(|measure| Sampler::new(measure, plan.duration)).collect();
@@ -177,7 +177,7 @@ impl<'a> Runner<'a> {
 
     /// Gives a new session the plan's files, and starts its set-up steps ahead of all others. They are listed last so that
     /// the file's steps keep their numbers.
-    pub(super) fn set_up(&mut self, session: &mut Session, plan: &Plan) {
+    pub(super) fn set_up(&mut self, session: &mut Session, plan: &Scenario) {
         session.keep_failures();
         session.set_wording(plan.wording);
         if self.settles {
@@ -406,7 +406,7 @@ impl<'a> Runner<'a> {
         self.judges.iter().map(Judge::held_at).collect()
     }
 
-    pub(super) fn review<'s>(&self, plan: &Plan, session: &'s Session) -> Review<'s> {
+    pub(super) fn review<'s>(&self, plan: &Scenario, session: &'s Session) -> Review<'s> {
         let conditions: Vec<_> = plan.conditions().into_iter().map(|(_, _, condition)| condition).collect();
         let mut review = Review::new(session, &self.ledger, &conditions);
         review.jitter = plan.steps.iter().map(|step| step.jitter).max().unwrap_or_default();

@@ -1,9 +1,9 @@
 //! Compares change-driven evaluation with evaluation after every event.
 
-use super::built_in_images;
 use crate::engine::{Duration, Time};
 use crate::observe::{FieldValue, Kind, ObjectList, Root, View, WorldView, roots};
 use crate::predicate::{Condition, Expression, FUNCTIONS, Watcher, fixed_values};
+use crate::scenario::built_in_images;
 use crate::session::Session;
 use crate::swarm::world::WorldConfig;
 use std::collections::BTreeMap;

@@ -2,8 +2,8 @@
 
 use crate::engine::Duration;
 use crate::net::LinkSpec;
-use crate::scenario::run::{Options, data_centre};
-use crate::scenario::{Plan, Step, chaos};
+use crate::scenario::run::RunOptions;
+use crate::scenario::{Scenario, Step, chaos};
 use crate::session::POWER_PROGRAMS;
 use crate::session::shell::verb::{
     ClockChange, DiskState, KillTarget, LinkChange, LinkState, RegistryState, variables,
@@ -56,8 +56,8 @@ fn covers(wide: &Scope, narrow: &Scope) -> bool {
 }
 
 /// The actions of `steps`, which is the plan's schedule for this seed.
-pub(super) fn actions(plan: &Plan, seed: u64, steps: &[Step]) -> Vec<Action> {
-    let (faults, healthy) = (plan.faults(seed), data_centre(plan, &Options::default()).link);
+pub(super) fn actions(plan: &Scenario, seed: u64, steps: &[Step]) -> Vec<Action> {
+    let (faults, healthy) = (plan.faults(seed), plan.config_with(&RunOptions::default()).link);
     let random = plan.steps.len()..plan.steps.len() + chaos::commands(&faults).len();
     let lists: Vec<_> = steps.iter().map(|step| parse_script(&step.run).unwrap_or_default()).collect();
     let mut actions = Vec::new();

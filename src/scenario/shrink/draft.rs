@@ -4,7 +4,7 @@ use super::Size;
 use super::actions::{Action, Role, actions};
 use crate::engine::{Duration, Time};
 use crate::observe::Root;
-use crate::scenario::{Expectation, HostRole, Outcome, Plan, Step, When};
+use crate::scenario::{Expectation, HostRole, Run, Scenario, Step, When};
 use crate::session::shell::LabCommand;
 use crate::session::shell::Verb;
 use std::collections::{BTreeMap, BTreeSet};
@@ -79,7 +79,7 @@ pub(super) enum Target<'a> {
 
 /// The failing run, with its random faults, workload and jitter made explicit.
 pub(super) struct Original<'a> {
-    pub(super) plan: &'a Plan,
+    pub(super) plan: &'a Scenario,
     pub(super) seed: u64,
     pub(super) target: Target<'a>,
     /// In order of time.
@@ -112,7 +112,7 @@ pub(super) fn mentions(text: &str, name: &str) -> bool {
 
 impl<'a> Original<'a> {
     /// `check` is an index into the expectations, followed by the output checks and the invariants.
-    pub(super) fn new(plan: &'a Plan, outcome: &Outcome, check: usize) -> Self {
+    pub(super) fn new(plan: &'a Scenario, outcome: &Run, check: usize) -> Self {
         let seed = outcome.seed;
         let mut target = match check.checked_sub(plan.expectations.len()) {
             None => Target::Expectation(&plan.expectations[check]),

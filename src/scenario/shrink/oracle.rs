@@ -3,9 +3,9 @@
 use super::draft::{Draft, Original, Target, mentions};
 use crate::engine::{Duration, Time};
 use crate::observe::{Root, View, WorldView};
-use crate::scenario::run::Options;
+use crate::scenario::run::RunOptions;
 use crate::scenario::sweep::{Replay, Trial, digest};
-use crate::scenario::{Expectation, ExpectationOutcome, Outcome, Plan, When};
+use crate::scenario::{Expectation, ExpectationOutcome, Run, Scenario, When};
 use crate::swarm::world::record::TraceEvent;
 use regex::Regex;
 use std::collections::BTreeMap;
@@ -65,7 +65,7 @@ enum Verdict {
 
 pub(super) struct Oracle<'a> {
     original: &'a Original<'a>,
-    options: Options,
+    options: RunOptions,
     /// Cached verdicts, keyed by the digest of a candidate's text.
     verdicts: BTreeMap<String, Verdict>,
     causes: BTreeMap<String, Option<&'static str>>,
@@ -73,10 +73,10 @@ pub(super) struct Oracle<'a> {
 }
 
 impl<'a> Oracle<'a> {
-    pub(super) fn new(original: &'a Original<'a>, options: &Options) -> Self {
+    pub(super) fn new(original: &'a Original<'a>, options: &RunOptions) -> Self {
         Self {
             original,
-            options: Options { seed: Some(original.seed), ..options.clone() },
+            options: RunOptions { seed: Some(original.seed), ..options.clone() },
             verdicts: BTreeMap::new(),
             causes: BTreeMap::new(),
             runs: 0,
@@ -148,18 +148,18 @@ impl<'a> Oracle<'a> {
         self.verdicts.entry(key).or_insert(verdict).clone()
     }
 
-    fn load(&self, text: &str) -> Option<Plan> {
-        let mut plan = Plan::parse("candidate", text).ok()?;
+    fn load(&self, text: &str) -> Option<Scenario> {
+        let mut plan = Scenario::parse("candidate", text).ok()?;
         plan.files.clone_from(&self.original.plan.files);
         Some(plan)
     }
 
-    fn run(&mut self, plan: &Plan, trace: bool) -> Outcome {
+    fn run(&mut self, plan: &Scenario, trace: bool) -> Run {
         self.runs += 1;
-        plan.run(&Options { trace, ..self.options.clone() })
+        plan.run(&RunOptions { trace, ..self.options.clone() })
     }
 
-    fn judge(&mut self, mut plan: Plan) -> Verdict {
+    fn judge(&mut self, mut plan: Scenario) -> Verdict {
         let end = Time::ZERO + plan.duration;
         if let Some(expectation) = plan.expectations.first().cloned() {
             plan.duration += OVERTIME;

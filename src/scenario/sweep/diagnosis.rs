@@ -7,8 +7,8 @@ use crate::observe::why::focus::Aspect;
 use crate::observe::why::{Explanation, Fact};
 use crate::observe::{View, WorldView};
 use crate::predicate::{Condition, Focus, Subject};
-use crate::scenario::run::{Execution, Options, faults};
-use crate::scenario::{Plan, When};
+use crate::scenario::run::{Execution, RunOptions, faults};
+use crate::scenario::{Scenario, When};
 use crate::session::Session;
 use std::cmp::Reverse;
 
@@ -29,10 +29,10 @@ const NO_CAUSE: [&str; 2] = ["cause_last_change", "cause_nothing_found"];
 
 /// Fills in [`Finding::faults`], [`Finding::why`] and [`Finding::cause`] for the expectations and output checks that did not pass in
 /// the run with this seed.
-pub(crate) fn diagnose(plan: &Plan, seed: u64, mut findings: Vec<&mut Finding>) {
+pub(crate) fn diagnose(plan: &Scenario, seed: u64, mut findings: Vec<&mut Finding>) {
     findings.retain(|finding| finding.check < plan.expectations.len() + plan.outputs.len());
     findings.sort_by_key(|finding| finding.inspect_at);
-    let mut replay = Replay::new(plan, Options { seed: Some(seed), ..Options::default() });
+    let mut replay = Replay::new(plan, RunOptions { seed: Some(seed), ..RunOptions::default() });
     for finding in findings {
         let Some(at) = finding.inspect_at else { continue };
         finding.faults = faults::listing(replay.seek(at), at);
@@ -106,15 +106,15 @@ fn leading_causes(answer: &Explanation) -> Vec<&'static str> {
 
 /// A run that starts again if it has to go back in time.
 pub(crate) struct Replay<'a> {
-    plan: &'a Plan,
-    options: Options,
+    plan: &'a Scenario,
+    options: RunOptions,
     execution: Option<Execution<'a>>,
     now: Time,
 }
 
 impl<'a> Replay<'a> {
-    pub(crate) fn new(plan: &'a Plan, options: Options) -> Self {
-        Self { plan, options: Options { trace: true, ..options }, execution: None, now: Time::ZERO }
+    pub(crate) fn new(plan: &'a Scenario, options: RunOptions) -> Self {
+        Self { plan, options: RunOptions { trace: true, ..options }, execution: None, now: Time::ZERO }
     }
 
     fn seek(&mut self, at: Time) -> &Session {

@@ -1,7 +1,6 @@
-//! Tests of seed ranges, shards and order-independent aggregation.
+//! Tests of seed ranges, shards and distributions.
 
 use super::*;
-use proptest::prelude::*;
 
 #[test]
 fn seed_ranges_are_parsed() {
@@ -37,37 +36,13 @@ fn shards_partition_the_seeds() {
     }
 }
 
-fn result(seed: u64, ending: Ending, millis: Option<i64>) -> SeedResult {
-    let measured = match millis {
-        Some(millis) => Measured::Took { from: Time::ZERO, took: Duration::from_millis(millis) },
-        None => Measured::NotReached { from: Time::ZERO },
-    };
-    SeedResult { seed, ending, faults: Vec::new(), measured: vec![measured], fingerprint: None }
-}
-
-#[test]
-fn the_lowest_failing_seed_and_the_exit_status() {
-    let mut sweep = Sweep::default();
-    sweep.add(result(3, Ending::Held, None));
-    assert_eq!(sweep.exit_status(), 0);
-    sweep.add(result(9, Ending::Unknown, None));
-    assert_eq!(sweep.exit_status(), 3);
-    sweep.add(SeedResult::panicked(7, "index out of bounds".into()));
-    sweep.add(result(5, Ending::LimitReached, None));
-    assert_eq!((sweep.exit_status(), sweep.failing().next().map(|result| result.seed)), (1, Some(5)));
-    assert_eq!(Ending::ALL.map(|ending| sweep.count(ending)), [1, 0, 1, 0, 1, 1]);
-}
-
 #[test]
 fn distributions() {
-    let mut sweep = Sweep::default();
-    assert_eq!(sweep.distribution(0).percentile(50), None);
-    (1..=100).for_each(|seed| sweep.add(result(seed, Ending::Held, Some(seed as i64 * 100))));
-    sweep.add(result(101, Ending::Failed, None));
-    sweep.add(SeedResult::panicked(102, String::new()));
-    let distribution = sweep.distribution(0);
+    assert_eq!(Distribution::default().percentile(50), None);
+    let took = |tenths: i64| Measured::Took { from: Time::ZERO, took: Duration::from_millis(tenths * 100) };
+    let measured: Vec<Measured> = (1..=100).map(took).chain([Measured::NotReached { from: Time::ZERO }]).collect();
+    let distribution = Distribution::of(measured.iter().rev());
     assert_eq!((distribution.count(), distribution.not_reached, distribution.not_begun), (100, 1, 0));
-    assert_eq!(distribution.range(), Some((Duration::from_millis(100), Duration::from_secs(10))));
     for percent in [5, 50, 95, 99, 100] {
         let exact = f64::from(percent) * 1e8;
         let value = distribution.percentile(percent).map_or(0.0, |value| value.as_nanos() as f64);
@@ -75,15 +50,4 @@ fn distributions() {
     }
     assert_eq!(distribution.percentile(100), Some(Duration::from_secs(10)), "never more than the longest");
     assert_eq!(distribution.percentile(0), Some(Duration::from_millis(100)));
-}
-
-proptest! {
-    #[test]
-    fn insertion_order_does_not_matter(order in Just((0..30u64).collect::<Vec<_>>()).prop_shuffle()) {
-        let make = |seed: u64| result(seed, Ending::ALL[seed as usize % 6], (!seed.is_multiple_of(7)).then_some(seed as i64));
-        let (mut one, mut other) = (Sweep::default(), Sweep::default());
-        (0..30).for_each(|seed| one.add(make(seed)));
-        order.into_iter().for_each(|seed| other.add(make(seed)));
-        prop_assert_eq!(one, other);
-    }
 }

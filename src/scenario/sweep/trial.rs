@@ -1,9 +1,9 @@
 //! The result that a sweep retains for one seed, and its encoding in shard files and resume journals.
 
-use super::{Ending, Fault, SeedResult};
+use super::{Ending, Fault};
 use crate::engine::{Duration, Time};
-use crate::scenario::run::{Options, Run};
-use crate::scenario::{ExpectationOutcome, Measured, Observations, Outcome, Plan, Scenario};
+use crate::scenario::run::{Run, RunOptions};
+use crate::scenario::{ExpectationOutcome, Measured, Observations, Scenario};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -50,7 +50,7 @@ pub(crate) struct Finding {
 const WARNING: usize = u32::MAX as usize;
 
 impl Finding {
-    fn new(check: usize, failed: bool, inspect_at: Option<Time>, detail: Fault) -> Self {
+    pub(crate) fn new(check: usize, failed: bool, inspect_at: Option<Time>, detail: Fault) -> Self {
         Self {
             check,
             failed,
@@ -77,21 +77,21 @@ pub struct Trial {
     pub seed: u64,
     /// The verdict.
     pub ending: Ending,
-    pub(crate) fingerprint: Option<String>,
+    pub fingerprint: Option<String>,
     pub(crate) findings: Vec<Finding>,
-    pub(crate) measured: Vec<Measured>,
+    pub measured: Vec<Measured>,
     pub(crate) observations: Observations,
 }
 
 impl Trial {
     /// Runs one seed without keeping its trace.
-    pub fn run(plan: &Plan, seed: u64) -> Self {
-        Self::of(plan, &plan.run(&Options::of_sweep(seed)))
+    pub fn run(plan: &Scenario, seed: u64) -> Self {
+        Self::of(plan, &plan.run(&RunOptions::of_sweep(seed)))
     }
 
     /// Like [`Self::run`], and in strict mode also checks that the run would have failed during an outage.
-    pub(crate) fn with_negative_control(plan: &Plan, seed: u64) -> Self {
-        let mut outcome = plan.run(&Options::of_sweep(seed));
+    pub(crate) fn with_negative_control(plan: &Scenario, seed: u64) -> Self {
+        let mut outcome = plan.run(&RunOptions::of_sweep(seed));
         plan.add_negative_control(&mut outcome);
         Self::of(plan, &outcome)
     }
@@ -104,7 +104,7 @@ impl Trial {
     }
 
     /// Summarises a finished run.
-    pub fn of(plan: &Plan, outcome: &Outcome) -> Self {
+    pub fn of(plan: &Scenario, outcome: &Run) -> Self {
         let mut trial = Self { observations: outcome.observations.clone(), ..Self::of_run(plan, outcome) };
         if plan.strict {
             trial.fail_on_warnings();
@@ -126,11 +126,14 @@ impl Trial {
     }
 
     /// A run in which the model panicked.
-    pub fn panicked(plan: &Plan, seed: u64, message: String) -> Self {
-        Self::from_result(plan, SeedResult::panicked(seed, message))
+    pub fn panicked(plan: &Scenario, seed: u64, message: String) -> Self {
+        let detail = Fault { name: "the model panicked; please report this".into(), at: None, explanation: message };
+        let findings = vec![Finding::new(check_names(plan).len() - 1, true, None, detail)];
+        let observations = Observations::default();
+        Self { seed, ending: Ending::Panicked, fingerprint: None, findings, measured: Vec::new(), observations }
     }
 
-    pub(super) fn of_run(scenario: &Scenario, run: &Run) -> Self {
+    fn of_run(scenario: &Scenario, run: &Run) -> Self {
         let (world, names) = (run.session.world(), check_names(scenario));
         let expectations = run.judgements.iter().map(|outcome| match outcome {
             ExpectationOutcome::Held => None,
@@ -159,23 +162,6 @@ impl Trial {
         }
         let (fingerprint, measured) = (Some(run.session.fingerprint().to_string()), run.measured.clone());
         Self { seed: run.seed, ending, fingerprint, findings, measured, observations: Observations::default() }
-    }
-
-    pub(crate) fn from_result(scenario: &Scenario, result: SeedResult) -> Self {
-        let SeedResult { seed, ending, faults, measured, fingerprint } = result;
-        let names = check_names(scenario);
-        let finding = |detail: Fault| {
-            let check = names.iter().position(|name| *name == detail.name).unwrap_or(names.len() - 1);
-            Finding::new(check, ending.is_failure(), detail.at, detail)
-        };
-        let findings = faults.into_iter().map(finding).collect();
-        Self { seed, ending, fingerprint, findings, measured, observations: Observations::default() }
-    }
-
-    pub(super) fn into_result(self) -> SeedResult {
-        let faults = self.decisive().map(|finding| finding.detail.clone()).collect();
-        let Self { seed, ending, measured, fingerprint, .. } = self;
-        SeedResult { seed, ending, faults, measured, fingerprint }
     }
 
     /// The findings behind the verdict: the failures, or the inconclusive checks if nothing failed.

@@ -6,8 +6,8 @@
 
 use crate::engine::Time;
 use crate::net::HostId;
-use crate::scenario::Plan;
-use crate::scenario::run::{Execution, Options};
+use crate::scenario::Scenario;
+use crate::scenario::run::{Execution, RunOptions};
 use crate::session::{CompletedCommand, Handover, Input, Recording, Session, TerminalId};
 use crate::swarm::world::{Host, World};
 use std::collections::{BTreeMap, BTreeSet};
@@ -127,14 +127,14 @@ impl Original {
     }
 
     /// Whether a scenario gives the session's own fingerprint and files.
-    pub fn is_reproduced_by(&self, plan: &Plan) -> bool {
-        is_same(&plan.run(&Options::default()).session, &self.session)
+    pub fn is_reproduced_by(&self, plan: &Scenario) -> bool {
+        is_same(&plan.run(&RunOptions::default()).session, &self.session)
     }
 
     /// Checks the scenario that has these steps.
-    pub fn check(&self, plan: &Plan, steps: &[Line], omitted: &[Line]) -> Result<(), Difference> {
+    pub fn check(&self, plan: &Scenario, steps: &[Line], omitted: &[Line]) -> Result<(), Difference> {
         let mut retyped = Retyped::new(plan);
-        let mut execution = Execution::new(plan, &Options::default());
+        let mut execution = Execution::new(plan, &RunOptions::default());
         let mut exported = Commands::default();
         let times: BTreeSet<Time> = steps.iter().map(|step| step.at).chain([self.session.world().now()]).collect();
         for time in times {
@@ -208,8 +208,8 @@ struct Retyped {
 }
 
 impl Retyped {
-    fn new(plan: &Plan) -> Self {
-        let session = Session::new(&plan.config_with(&Options::default()));
+    fn new(plan: &Scenario) -> Self {
+        let session = Session::new(&plan.config_with(&RunOptions::default()));
         Self { session, commands: Commands::default(), terminals: BTreeMap::new(), inputs: BTreeMap::new() }
     }
 

@@ -9,7 +9,7 @@ use crate::swarm::world::record::TraceEvent;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How the traced commands of a scenario's steps relate to the output of its run.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct StepCommands {
     /// By the index of a piece of output: the command of its step that started after it in the same instant.
     pub(crate) after_output: BTreeMap<usize, EventId>,

@@ -7,7 +7,7 @@ mod retry;
 
 pub(crate) use retry::retry_rename;
 
-use crate::i18n::{Locale, Text, t};
+use crate::i18n::{Text, t};
 use crate::session::typing::history;
 use etcetera::BaseStrategy;
 use std::fs::OpenOptions;
@@ -30,20 +30,8 @@ fn private_folder(folder: PathBuf) -> Result<PathBuf, Text> {
     }
 }
 
-/// Says that work is not saved and why, if the data folder or its folder for lessons cannot be created.
-pub fn storage_warning(locale: Locale) -> Option<String> {
-    let reason = create_lessons_folder().err()?;
-    Some(t!(session_not_saved, reason).render(locale))
-}
-
 pub(crate) fn create_lessons_folder() -> Result<PathBuf, Text> {
     private_folder(data_folder()?.join("lessons"))
-}
-
-/// The path of the last session's recording, from which it can be resumed.
-pub fn last_lab() -> Option<PathBuf> {
-    let folder = data_folder().ok()?;
-    Some(folder.join("last.rec"))
 }
 
 /// The path of the user's settings file, which may not exist.

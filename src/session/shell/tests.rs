@@ -199,7 +199,7 @@ fn syntax_errors_show_position_and_cause() {
 
 #[test]
 fn limits_are_reported_as_errors() {
-    let deep = "$(".repeat(MAX_SHELL_DEPTH + 1);
+    let deep = "$(".repeat(crate::shell::limits::SYNTAX_DEPTH + 1);
     assert!(parse(&deep).unwrap_err().message.contains("more than 32"));
     let long = "a".repeat(MAX_SHELL_BYTES + 1);
     assert!(parse(&long).unwrap_err().message.contains("input is too long"));

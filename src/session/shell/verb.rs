@@ -15,13 +15,12 @@ mod words;
 use super::amount::{Rate, Share};
 use super::{LocatedError, Span};
 use crate::engine::Duration;
-use crate::swarm::scheduler::Policy;
 use crate::swarm::scheduler::QueueOrder;
 
 pub(crate) use command::{LabCommand, LinkChange};
 pub(crate) use extent::{Substitutions, extent, mask_substitutions};
-pub use help::{VerbDoc, documentation, help, table};
-pub(crate) use help::{help_text, lesson_commands, overview};
+pub use help::{VerbDoc, documentation, help_text, table};
+pub(crate) use help::{lesson_commands, overview};
 pub use image::{ImageChange, KEYS as IMAGE_KEYS};
 pub(crate) use read::autoscale::AutoscaleCommand;
 pub(crate) use read::request::BackgroundCommand;
@@ -203,8 +202,6 @@ pub enum Verb {
         /// The backup's name.
         name: String,
     },
-    /// A `policy` or `rebalance` command. It is `None` unless it selects a [`Policy`]; the text of the line has the rest.
-    Policy(Option<Policy>),
     /// Changes the state of the image registry.
     Registry {
         /// The new state.

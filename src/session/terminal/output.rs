@@ -78,11 +78,6 @@ impl Session {
         self.locale = locale;
     }
 
-    /// The language of displayed output.
-    pub fn locale(&self) -> Locale {
-        self.locale
-    }
-
     /// Takes what a terminal has printed since the last call, in the session's locale.
     pub fn take_output(&mut self, id: TerminalId) -> Vec<Chunk> {
         let chunks = self.take_messages(id).into_iter().map(|output| output.render(self.locale));

@@ -116,6 +116,7 @@ impl Timeline {
     }
 
     /// A terminal's output up to the viewed time.
+    #[cfg(feature = "internals")]
     pub fn scrollback(&self, id: TerminalId) -> impl Iterator<Item = &Chunk> {
         self.journal().filter_map(move |(terminal, item)| match item {
             JournalItem::Printed(chunk) if terminal == id => Some(chunk),

@@ -11,7 +11,7 @@ use crate::observe::nearest;
 use crate::session::replay::Script;
 use crate::session::shell::verb::SeekTarget;
 use crate::session::shell::{Verb, parse_script};
-use crate::session::{Input, Mark, Moment, Session, TerminalId};
+use crate::session::{Input, Mark, Session, TerminalId};
 use std::sync::Arc;
 
 /// Maximum number of Ctrl-C presses to return a terminal to its prompt. One is not enough when several commands are
@@ -149,6 +149,7 @@ impl Timeline {
     /// # Errors
     ///
     /// Fails if replay diverges, which indicates a bug in the model.
+    #[cfg(test)]
     pub fn seek_event(&mut self, number: u64) -> Result<(), TravelError> {
         self.seek_until(number, |session| session.moment().event >= number)
     }
@@ -268,6 +269,7 @@ impl Timeline {
     /// # Errors
     ///
     /// Fails if the subject is unknown.
+    #[cfg(feature = "internals")]
     pub fn why(&mut self, subject: &str) -> Result<String, String> {
         self.why_for(subject, None)
     }
@@ -400,8 +402,7 @@ impl Timeline {
         self.journal.retain(|entry| entry.position <= position);
         self.checkpoints.truncate_after(position);
         (self.nearby_snapshot, self.next_checkpoint) = (None, 0);
-        let forked_at = self.head.moment();
-        self.add_branch(head, forked_at, journal)
+        self.add_branch(head, journal)
     }
 
     /// Forks as the `fork` command does. Interrupts any command that was running on terminal `id` at the viewed moment,
@@ -429,10 +430,10 @@ impl Timeline {
         ForkOutcome { kept, given_up: running }
     }
 
-    fn add_branch(&mut self, head: Session, forked_at: Moment, journal: Vec<journal::Entry>) -> String {
+    fn add_branch(&mut self, head: Session, journal: Vec<journal::Entry>) -> String {
         self.branches_created += 1;
         let name = format!("branch-{}", self.branches_created);
-        self.branches.push(Branch { name: name.clone(), left: forked_at, head, journal });
+        self.branches.push(Branch { name: name.clone(), head, journal });
         if self.branches.len() > MAX_BRANCHES {
             self.branches.remove(0);
         }
@@ -446,7 +447,7 @@ impl Timeline {
         earlier.branches = std::mem::take(&mut self.branches);
         earlier.branches_created = self.branches_created;
         let later = std::mem::replace(self, earlier);
-        self.add_branch(later.head, self.session().moment(), later.journal);
+        self.add_branch(later.head, later.journal);
     }
 
     /// Swaps the present with the named branch. Returns false if there is no such branch.

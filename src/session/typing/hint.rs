@@ -79,6 +79,7 @@ pub(in crate::session) fn not_simulated_hint(program: &str, is_restricted: bool)
 
 impl Session {
     /// A hint in English for a terminal's last Docker command, if it failed on an unknown word.
+    #[cfg(test)]
     pub fn hint(&self, id: TerminalId) -> Option<String> {
         self.docker_hint(id).map(|hint| hint.to_string())
     }

@@ -110,7 +110,7 @@ pub(crate) fn is_fault_line(text: &str) -> bool {
 /// Like [`is_fault_line`], but also accepts the other switches that menus have, such as background traffic.
 pub(crate) fn is_switch_line(text: &str) -> bool {
     consists_of(text, |command| match command {
-        LabCommand::Verb(Verb::Image { .. } | Verb::Policy(_)) => true,
+        LabCommand::Verb(Verb::Image { .. }) => true,
         LabCommand::Verb(_) => command.is_fault(),
         _ => command.is_immediate(),
     })

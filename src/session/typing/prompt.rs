@@ -71,11 +71,6 @@ fn seconds(at: Time) -> String {
     text.split('.').next().unwrap_or(&text).to_owned() + "s"
 }
 
-/// The welcome message, in English.
-pub fn greeting(world: &World) -> String {
-    localized_greeting(world, Locale::ENGLISH)
-}
-
 /// The welcome message: three short lines that describe the lab and suggest a first command.
 pub fn localized_greeting(world: &World, locale: Locale) -> String {
     let hosts = world.hosts();
@@ -113,13 +108,13 @@ mod tests {
 
     #[test]
     fn greeting_suggests_a_first_command() {
-        let swarm = greeting(Session::new(&WorldConfig::swarm(0, 3, 3)).world());
+        let swarm = localized_greeting(Session::new(&WorldConfig::swarm(0, 3, 3)).world(), Locale::ENGLISH);
         assert_eq!(
             swarm,
             "A swarm: 3 managers, 3 workers (m1 to w3). Try:\n  docker service create --name web --replicas 5 \\\n    \
              -p 8080:80 nginx\nTab completes, `help` lists commands, Ctrl-D exits.\n"
         );
-        let bare = greeting(Session::new(&WorldConfig::machines(0, 1)).world());
+        let bare = localized_greeting(Session::new(&WorldConfig::machines(0, 1)).world(), Locale::ENGLISH);
         assert!(bare.starts_with("1 host (h1), no swarm yet. Try:\n  docker swarm init\n"), "{bare}");
         assert!(swarm.lines().all(|line| line.chars().count() <= 60));
     }

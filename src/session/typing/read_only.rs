@@ -93,24 +93,12 @@ pub fn is_known_line(text: &str) -> bool {
     parse_script(text).is_ok_and(|list| list.top_level().next().is_some_and(known))
 }
 
-/// Whether these lines only inject faults or control the lab. They take no time, so they need not wait for a running
-/// command.
-pub fn is_immediate(text: &str) -> bool {
-    parse_script(text).is_ok_and(|list| list.commands().into_iter().all(is_immediate_command))
-}
-
 /// Whether a line has a `wait` or a `sleep`.
 pub(crate) fn lets_time_pass(text: &str) -> bool {
     parse_script(text).unwrap_or_default().commands().into_iter().any(|command| {
         matches!(lab_command(command), Some(LabCommand::Verb(Verb::Wait(_) | Verb::WaitUntil { .. })))
             || command.name() == Some("sleep")
     })
-}
-
-fn is_immediate_command(command: &Command) -> bool {
-    command.kind == Kind::Raw
-        && command.substitutions().is_empty()
-        && lab_command(command).is_none_or(|it| it.is_immediate())
 }
 
 fn writes_file(redirect: &Redirect) -> bool {

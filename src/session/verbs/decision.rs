@@ -10,7 +10,6 @@ use crate::session::replay::Script;
 use crate::session::shell::{LabCommand, Verb, lab_command};
 use crate::shell::syntax::List;
 
-use crate::i18n::Locale;
 use crate::observe::why::{self, Explanation, UnblockingEvent};
 use crate::swarm::world::World;
 use std::sync::Arc;
@@ -29,8 +28,10 @@ impl Session {
     /// # Errors
     ///
     /// The name is unknown, or the trace has no record of it.
+    #[cfg(feature = "internals")]
     pub fn why(&self, subject: &str) -> Result<String, String> {
-        why::rendered(self.explain(subject), Locale::ENGLISH)
+        let locale = crate::i18n::Locale::ENGLISH;
+        self.explain(subject).map(|answer| answer.render(locale)).map_err(|error| error.render(locale))
     }
 
     /// The chain of events behind a task (`web.1`, or its ID), a service, a node, `leader` or `request [NUMBER]`.

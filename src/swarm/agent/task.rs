@@ -161,16 +161,6 @@ impl AgentTask {
         self
     }
 
-    /// The desired state.
-    pub fn desired(&self) -> TaskState {
-        self.desired
-    }
-
-    /// The observed state.
-    pub fn state(&self) -> TaskState {
-        self.state
-    }
-
     /// The task as assigned.
     pub fn task(&self) -> &Arc<Task> {
         &self.task

@@ -9,12 +9,8 @@ use std::fmt;
 /// Why an RPC is denied.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Denied {
-    /// The connection does not use TLS.
-    NoTls,
     /// The peer presented no certificate.
     NoCertificate,
-    /// The peer's certificate could not be verified.
-    NotVerified,
     /// The certificate has the wrong role.
     Role {
         /// The roles that may make the call.
@@ -41,9 +37,7 @@ impl fmt::Display for Denied {
             )
         };
         match self {
-            Denied::NoTls => f.write_str("request is not using TLS"),
             Denied::NoCertificate => f.write_str("no client certificates in request"),
-            Denied::NotVerified => f.write_str("no verified chains for remote certificate"),
             Denied::Role { allowed } => {
                 let units: Vec<_> = allowed.iter().map(|role| unit(*role)).collect();
                 wrapped(f, &format_args!("remote certificate not part of OUs: [{}]", units.join(" ")))
@@ -135,8 +129,8 @@ mod tests {
             format!("{wrap}remote certificate not part of organization: {}", Id(8))
         );
         assert_eq!(text(manager, NODES, 9, &removed), format!("{wrap}node {} was removed from swarm", Id(5)));
-        let error = Denied::NoTls.error();
-        assert_eq!(error.message, "rpc error: code = PermissionDenied desc = request is not using TLS");
+        let error = Denied::NoCertificate.error();
+        assert_eq!(error.message, "rpc error: code = PermissionDenied desc = no client certificates in request");
     }
 
     #[test]

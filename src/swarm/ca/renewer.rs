@@ -81,6 +81,7 @@ impl Renewer {
     }
 
     /// The certificate in use.
+    #[cfg(test)]
     pub fn certificate(&self) -> &Certificate {
         &self.certificate
     }

@@ -4,19 +4,14 @@ use super::authorize::{Blacklist, NODES, authorize};
 use super::certificate::Certificate;
 use super::root::RootCa;
 use super::token::token;
-use crate::engine::{Duration, Time};
+use crate::engine::Time;
 use crate::swarm::api::{ApiError, Code};
-pub use crate::swarm::object::pki::{IssuanceState, Signer};
+pub use crate::swarm::object::pki::IssuanceState;
 use crate::swarm::object::{Id, Role};
-
-/// Interval between retries of a failed signing.
-pub const RETRY: Duration = Duration::from_secs(10);
 
 /// The state of the leader's CA server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Authority {
-    /// This manager is not the leader.
-    Stopped,
     /// The leader has not read the cluster object yet.
     Starting,
     /// The server is issuing certificates.
@@ -81,7 +76,6 @@ pub fn decide(
         return Err(ApiError::grpc(Code::InvalidArgument, "InvalidArgument"));
     }
     match authority {
-        Authority::Stopped => return Err(ApiError::grpc(Code::Aborted, "CA signer is stopped")),
         Authority::Starting => return Err(ApiError::grpc(Code::Aborted, "CA signer is still starting")),
         Authority::Running => {}
     }
@@ -107,8 +101,10 @@ pub fn decide(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::engine::Duration;
     use crate::swarm::ca::RootId;
     use crate::swarm::ca::certificate::{BACKDATE, DEFAULT_EXPIRY};
+    use crate::swarm::object::pki::Signer;
     use proptest::prelude::*;
 
     const NODE: Id = Id(5);
@@ -199,12 +195,11 @@ mod tests {
             decide(authority, &request, &ca.context(), Time::ZERO, |_| Some(Role::Worker))
                 .map_err(|error| error.message)
         };
-        assert_eq!(text(Authority::Stopped, true), Err("rpc error: code = Aborted desc = CA signer is stopped".into()));
         assert_eq!(
             text(Authority::Starting, true),
             Err("rpc error: code = Aborted desc = CA signer is still starting".into())
         );
-        assert!(text(Authority::Stopped, false).unwrap_err().starts_with("rpc error: code = InvalidArgument"));
+        assert!(text(Authority::Starting, false).unwrap_err().starts_with("rpc error: code = InvalidArgument"));
         assert_eq!(text(Authority::Running, true), Ok(Decision::Renew { node: NODE, role: Role::Worker }));
     }
 

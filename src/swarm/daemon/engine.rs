@@ -95,14 +95,11 @@ pub enum EngineTimer {
     Writes(ContainerId),
     /// Run the next step of a command in a container. Handled by the host, because a command can reach other hosts.
     Exec(u32),
-    /// A command in a container has finished.
+    /// Never set.
+    #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "fingerprints number the variants"))]
     ExecDone(u32),
     /// The `until` time of an event stream has been reached.
     EventsOver,
-    /// Apply the file changes of a command in a container.
-    ExecWrites(u32),
-    /// Unused; kept for compatibility. A container's command runs on [`Self::Exec`].
-    Changes(ContainerId, u32),
 }
 
 /// An agent operation that awaits its outcome.
@@ -334,9 +331,7 @@ impl Engine {
             EngineTimer::Made(number) => self.finish_create(number, cx, out),
             EngineTimer::Writes(id) => self.on_output_timer(id, cx, out),
             // The host handles these, because they depend on state outside the engine.
-            EngineTimer::Exec(_) | EngineTimer::Changes(..) | EngineTimer::EventsOver => {}
-            EngineTimer::ExecWrites(number) => self.exec_writes(number, cx),
-            EngineTimer::ExecDone(number) => self.exec_done(number, cx, out),
+            EngineTimer::Exec(_) | EngineTimer::ExecDone(_) | EngineTimer::EventsOver => {}
         }
     }
 

@@ -25,5 +25,5 @@ use crate::swarm::requests::NOTICE;
 pub(crate) use context::ExecContext;
 pub(crate) use files::{BIND_MOUNTED_FILES, FileChanges};
 pub(crate) use process::{Process, Progress, Role};
-pub use programs::{is_script, is_shell, is_standard_utility, not_modelled};
+pub use programs::{is_shell, is_standard_utility, not_modelled};
 pub(super) use start::{RUNTIME_ERROR, environment, search_path};

@@ -12,6 +12,7 @@ pub fn no_source(source: &str) -> String {
 }
 
 /// Returns the error for the first invalid mount of a task, if any.
+#[cfg(test)]
 pub fn mounts_error(mounts: &[Mount], paths: &HostFileSystem) -> Option<String> {
     mounts.iter().find_map(|mount| {
         let is_named_volume = kind_of(mount) == "volume" && !mount.source.is_empty();

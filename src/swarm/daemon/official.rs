@@ -64,28 +64,6 @@ pub fn of(reference: &str) -> Option<&'static OfficialImage> {
     IMAGES.iter().find(|image| image.name == name)
 }
 
-/// The volumes that an image declares.
-pub fn volumes(reference: &str) -> &'static [&'static str] {
-    const BEFORE_POSTGRES_18: &[&str] = &["/var/lib/postgresql/data"];
-    match of(reference) {
-        Some(_) if Contents::of(reference).volumes == BEFORE_POSTGRES_18 => BEFORE_POSTGRES_18,
-        Some(image) => image.volumes,
-        None => &[],
-    }
-}
-
-/// The paths and contents of an image's web pages.
-pub fn pages(reference: &str) -> impl Iterator<Item = (String, Arc<[u8]>)> {
-    let files = Contents::of(reference).files.clone();
-    let pages = files.within("/").filter_map(|(path, _)| Some((path.to_owned(), files.file(path)?.content.clone())));
-    pages.collect::<Vec<_>>().into_iter()
-}
-
-/// The content of one of an image's web pages.
-pub fn page(reference: &str, path: &str) -> Option<Arc<[u8]>> {
-    Contents::of(reference).files.file(path).map(|file| file.content.clone())
-}
-
 /// How many layers an image has.
 pub fn layers(reference: &str) -> u64 {
     Contents::of(reference).layer_count()
@@ -97,25 +75,10 @@ pub fn has_tag(reference: &str) -> bool {
 }
 
 impl OfficialImage {
-    fn contents(&self, reference: &str) -> Arc<Contents> {
-        Contents::of(&format!("{}:{}", self.name, tag(reference)))
-    }
-
     /// The version that a tag resolves to, if known.
+    #[cfg(test)]
     pub fn version_of(&self, reference: &str) -> Option<&'static str> {
         built_in::repositories().get(self.name)?.version_of(tag(reference))
-    }
-
-    /// Its environment variables.
-    pub fn env(&self, reference: &str) -> Vec<String> {
-        self.contents(reference).env.clone()
-    }
-
-    /// The output of a version query or a successful probe, and whether it goes to stderr.
-    pub fn answer(&self, reference: &str, words: &[&str]) -> Option<(String, bool)> {
-        let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
-        let contents = self.contents(reference);
-        contents.reply(&words).or_else(|| Some((contents.probe(&words, &[], None)?.success, false)))
     }
 }
 

@@ -14,8 +14,8 @@ use crate::engine::Duration;
 use crate::shell::{self, Environment};
 use crate::swarm::api::ContainerSpec;
 use crate::swarm::rules::Rules;
+pub use prediction::PredictedRun;
 pub(crate) use prediction::is_last_command;
-pub use prediction::{DATE, DATE_END, HOSTNAME, OutputLine, PredictedRun};
 use std::sync::Arc;
 
 /// The main program of a container.
@@ -203,6 +203,7 @@ fn is_shell_tool(found: ProgramLookup) -> bool {
 
 impl Program {
     /// What a container of this image and spec runs, if nothing is mounted into it.
+    #[cfg(test)]
     pub fn of(image: &ImageBehaviour, spec: &ContainerSpec) -> Self {
         let contents = Contents::of(&spec.image);
         let variables = || spec.env.iter().filter_map(|pair| pair.split_once('='));
@@ -297,11 +298,6 @@ pub(super) fn not_found(name: &str) -> String {
     }
 }
 
-/// The entrypoint and the default command of an image.
-pub fn entrypoint_and_cmd(image: &ImageBehaviour, reference: &str) -> (Vec<String>, Vec<String>) {
-    Contents::of(reference).entrypoint_and_cmd(image)
-}
-
 /// Joins a command line as Docker displays it: arguments that contain a space are quoted, without escaping.
 fn join_command_line(words: &[String]) -> String {
     let mut line = String::with_capacity(words.iter().map(|word| word.len() + 1).sum());
@@ -338,11 +334,6 @@ pub(super) fn predict_test(
 pub fn test(words: &[String]) -> Option<(Duration, bool)> {
     let (exit, _) = predict_test(words, Environment::new("/", []), Rules::CURRENT, &|_| ProgramLookup::Present)?;
     Some((exit.after, exit.code == 0))
-}
-
-/// Parses a finite argument of `sleep`: `5`, `0.2`, `5s`, `2m`, `1d`.
-pub fn seconds(text: &str) -> Option<Duration> {
-    shell::sleep_duration(text).filter(|duration| *duration < Duration::MAX)
 }
 
 #[cfg(test)]

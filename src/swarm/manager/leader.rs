@@ -8,6 +8,7 @@
 
 mod call;
 mod logs;
+#[cfg(feature = "internals")]
 mod redraw;
 
 use super::context::{Audit, Context, Output, Trace};
@@ -43,8 +44,6 @@ const MAX_BATCH_CHANGES: usize = 200;
 pub struct Leader {
     /// The Raft term. Timers from other terms are ignored.
     pub term: Term,
-    /// When leadership began, on the host's monotonic clock.
-    pub since: Time,
     waiting: VecDeque<TurnHolder>,
     queued: BTreeSet<TurnHolder>,
     turn: Option<WriteTurn>,
@@ -210,7 +209,6 @@ impl Manager {
         let dispatcher = Dispatcher::start(cx.seed, term, &self.state, now, cx.loops);
         let mut leader = Leader {
             term,
-            since: now,
             waiting: VecDeque::new(),
             queued: BTreeSet::new(),
             turn: None,

@@ -73,6 +73,7 @@ impl Balancer {
     }
 
     /// Adds a backend, or updates its weight.
+    #[cfg(test)]
     pub fn put(&mut self, endpoint: Endpoint, record: &EndpointRecord) {
         let weight = u8::from(!record.disabled);
         match Arc::make_mut(&mut self.backends).iter_mut().find(|backend| backend.endpoint == endpoint) {
@@ -85,6 +86,7 @@ impl Balancer {
     }
 
     /// Removes a backend. The rotation continues from its predecessor.
+    #[cfg(test)]
     pub fn remove(&mut self, endpoint: Endpoint) {
         let Some(at) = self.backends.iter().position(|backend| backend.endpoint == endpoint) else { return };
         Arc::make_mut(&mut self.backends).remove(at);

@@ -21,6 +21,7 @@
 //!
 //! Follows networking.md §2, §9, §10 (11 to 13, 17) and the measurements in §8.1.
 
+#[cfg(feature = "internals")]
 pub mod cluster;
 mod members;
 mod message;
@@ -42,7 +43,7 @@ mod wave;
 mod tests;
 
 pub use members::{Member, MemberState};
-pub use message::{Body, MemberUpdate, MembershipState, Packet, Send, Transport};
+pub use message::{Packet, Send, Transport};
 pub use node::Gossip;
 pub use quiescence::settled;
 pub use records::Record;

@@ -162,6 +162,7 @@ pub enum NodeState {
     /// The node has a dispatcher session.
     Ready,
     /// The node is looking for another manager. Current SwarmKit never sets this state.
+    #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "fingerprints number the variants"))]
     Disconnected,
 }
 

@@ -39,6 +39,7 @@ impl Blacklist {
 
 /// The issuance state of a node's certificate.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "fingerprints number the variants"))]
 pub enum IssuanceState {
     /// A new node is waiting for its first certificate.
     Pending,
@@ -55,11 +56,13 @@ pub enum IssuanceState {
 
 impl IssuanceState {
     /// Whether a certificate is waiting to be signed.
+    #[cfg(test)]
     pub fn is_waiting(self) -> bool {
         matches!(self, IssuanceState::Pending | IssuanceState::Renew)
     }
 
     /// Whether the CA has nothing left to sign for the node.
+    #[cfg(test)]
     pub fn is_final(self) -> bool {
         !self.is_waiting()
     }

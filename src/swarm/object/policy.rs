@@ -1,6 +1,6 @@
 //! The name of a scheduling policy, as stored with each placement. The ranking rules are in `scheduler::policy`.
 
-use crate::i18n::{Locale, Text, t};
+use crate::i18n::{Text, t};
 
 /// How the scheduler ranks nodes.
 ///
@@ -37,11 +37,6 @@ impl Policy {
     /// Looks up a policy by name.
     pub fn named(name: &str) -> Option<Policy> {
         Policy::ALL.into_iter().find(|policy| policy.name() == name)
-    }
-
-    /// The policy's name and ranking rule, in English.
-    pub fn about(self) -> &'static str {
-        self.description().interned(Locale::ENGLISH)
     }
 
     /// The policy's name and ranking rule, and whether Swarm mode uses it.

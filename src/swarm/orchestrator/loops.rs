@@ -47,7 +47,7 @@ impl Orchestrators {
     }
 
     /// Like [`Self::shuffle_slots`], but also reshuffles the remaining slots of running updates.
-    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
+    #[cfg(feature = "internals")]
     pub fn reshuffle_slots(&mut self, seed: Seed) {
         self.shuffle_slots(seed);
         self.replicated.replacement.updaters.reshuffle(seed);

@@ -16,12 +16,14 @@ use super::Mutant;
 use super::restart::Supervisor;
 use super::slot::Slot;
 use super::update_worker::Workers;
-use crate::engine::{Duration, Seed, Time};
+use crate::engine::{Duration, Time};
 use crate::swarm::component::{Ids, LeaderTimer, Outbox, Writer};
 use crate::swarm::object::{
-    FailureAction, Id, Mode, Service, Task, TaskKey, UpdateConfig, UpdateFailures, UpdateState, UpdateStatus,
+    FailureAction, Id, Service, Task, TaskKey, UpdateConfig, UpdateFailures, UpdateState, UpdateStatus,
 };
 use crate::swarm::store::{ChangeReason, Transaction};
+#[cfg(feature = "internals")]
+use crate::{engine::Seed, swarm::object::Mode};
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -177,6 +179,7 @@ impl Updater {
     }
 
     /// Reshuffles the slots that are not dispatched yet, unless a scale-down determined their order.
+    #[cfg(feature = "internals")]
     pub(super) fn reshuffle(&mut self, seed: Seed) {
         let before = self.service.previous_spec.as_ref().map(|spec| spec.mode);
         if let (Some(Mode::Replicated { replicas: before }), Mode::Replicated { replicas }) =

@@ -50,6 +50,7 @@ impl Updaters {
     }
 
     /// Reshuffles the remaining slots of running updates.
+    #[cfg(feature = "internals")]
     pub(super) fn reshuffle(&mut self, seed: Seed) {
         for updater in self.running.values_mut() {
             updater.reshuffle(seed);

@@ -7,8 +7,6 @@
 
 use super::{HttpRequest, RequestDetails};
 use crate::engine::{Duration, Key, Time};
-use crate::swarm::filesystem::HostFileSystem;
-use crate::swarm::filesystem::tree::Tree;
 use crate::swarm::network::connection::{Outcome, RequestTimeouts};
 use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::{LOOPBACK_V6, PacketOutcome};
@@ -25,8 +23,6 @@ pub enum JournalEntry {
     Echo(PacketOutcome, Duration),
     /// The outcome, duration and number of a request.
     Page(Outcome, Duration, u64),
-    /// The container's layer and its host's disk, as they were when the program read them.
-    Files(Tree, HostFileSystem),
 }
 
 /// The operation on which a program is blocked.

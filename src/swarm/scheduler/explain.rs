@@ -159,6 +159,7 @@ impl Scheduler {
 
     /// Evaluates every node for the task, in natural order, against the scheduler's current state. Empty if the task
     /// does not exist.
+    #[cfg(test)]
     pub fn explain(&self, state: &State, task: TaskKey, now: Time) -> Vec<NodeVerdict> {
         state.tasks.get(task).map_or_else(Vec::new, |task| self.explain_with(&[], state, task, now))
     }

@@ -83,6 +83,7 @@ impl<K: Key, T: Clone> Table<K, T> {
     }
 
     /// Whether the table has no rows.
+    #[cfg(test)]
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }

@@ -196,6 +196,7 @@ impl<'a> Transaction<'a> {
     }
 
     /// Consumes the transaction and returns the changes to propose.
+    #[cfg(feature = "internals")]
     pub fn into_changes(self) -> Vec<(Change, ChangeReason)> {
         self.changes
     }

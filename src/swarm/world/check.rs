@@ -17,7 +17,6 @@ mod security;
 mod views;
 
 use crate::swarm::invariants;
-pub use crate::swarm::invariants::LeaderChecks;
 
 use super::Env;
 use super::record::TraceEvent;
@@ -341,6 +340,7 @@ impl Env {
 }
 
 /// The first invariant that a whole store violates, if any.
+#[cfg(feature = "internals")]
 pub(in crate::swarm) fn store_violation(state: &State) -> Option<String> {
     invariants::check_store(state).map(|(invariant, detail)| format!("{invariant}: {detail}"))
 }

@@ -268,6 +268,7 @@ impl World {
     /// # Errors
     ///
     /// Fails if the fault does not apply to the host's current state.
+    #[cfg(feature = "internals")]
     pub fn fault(&mut self, fault: Fault, text: &str) -> Result<(), FaultError> {
         self.check_fault(&fault)?;
         self.inject_checked(AnyFault::Released(fault), text);

@@ -26,13 +26,14 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-pub use crate::swarm::requests::load::{Load, LoadParameters, Outage, RequestStats};
+pub use crate::swarm::requests::load::{Load, LoadParameters, RequestStats};
 
 /// How often a background load writes the access logs and trims its lists.
 const UPKEEP_SECONDS: i64 = 1;
 
 impl World {
     /// Starts a load and returns its number. `client` is woken when the last request has finished.
+    #[cfg(feature = "internals")]
     pub fn load(&mut self, parameters: LoadParameters, client: ClientId) -> u32 {
         self.start_load(parameters, &[], None, client)
     }

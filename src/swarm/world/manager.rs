@@ -12,7 +12,6 @@ use crate::swarm::api::Request;
 use crate::swarm::ca::{Certificate, RenewCall};
 use crate::swarm::component::LeaderTimer;
 use crate::swarm::daemon::events;
-use crate::swarm::dispatcher::{Route, ToDispatcher};
 use crate::swarm::logbroker::Subscriber;
 use crate::swarm::manager::context::{Audit, Context, Output, Storage, Trace};
 use crate::swarm::manager::{Input, Manager, Peer, ReplyTarget};
@@ -206,11 +205,6 @@ impl Host {
         self.with_manager(env, |manager, cx| manager.on_renew_request(call, from, cx));
     }
 
-    /// Hands a certificate request to the leader's CA.
-    pub fn leader_renew(&mut self, call: RenewCall, env: &mut Env) {
-        self.with_manager(env, |manager, cx| manager.leader_renew(call, cx));
-    }
-
     /// Stops the leader's loops and fails their pending calls.
     pub fn leader_stop(&mut self, env: &mut Env) {
         self.with_manager(env, Manager::leader_stop);
@@ -219,11 +213,6 @@ impl Host {
     /// Handles a timer of the leader's control loops.
     pub fn leader_alarm(&mut self, term: Term, timer: LeaderTimer, at: Time, env: &mut Env) {
         self.with_manager(env, |manager, cx| manager.on_leader_timer(term, timer, at, cx));
-    }
-
-    /// Handles an agent's message on the leader.
-    pub fn leader_from_agent(&mut self, route: Route, message: &ToDispatcher, env: &mut Env) {
-        self.with_manager(env, |manager, cx| manager.leader_from_agent(route, message, cx));
     }
 
     /// Handles a control API request on the leader.
@@ -367,7 +356,7 @@ fn audit(source: &Host, evidence: Audit, env: &mut Env) {
 
 impl World {
     /// Reseeds all randomness from `seed`. Conformance tests use it to follow a recording of a real swarm.
-    #[cfg_attr(not(feature = "mutants"), doc(hidden))]
+    #[cfg(feature = "internals")]
     pub fn redraw(&mut self, seed: crate::engine::Seed) {
         self.env.seed = seed;
         self.each_host(|host, env| {

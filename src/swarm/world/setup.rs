@@ -143,6 +143,7 @@ const BOOT_LEAD_TIME: Duration = Duration::from_secs(30);
 
 impl World {
     /// Boots the hosts and runs the simulation up to time zero.
+    #[cfg(feature = "internals")]
     pub fn new(spec: &WorldConfig) -> Self {
         Self::with_trace(spec, true)
     }

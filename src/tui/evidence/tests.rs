@@ -3,8 +3,8 @@
 use super::*;
 use crate::i18n::Locale;
 use crate::lesson::{Guide, Sources, TranslatedCourse};
-use crate::scenario::Plan;
-use crate::scenario::run::Options;
+use crate::scenario::Scenario;
+use crate::scenario::run::RunOptions;
 use crate::tui::canvas::Subject;
 use crate::tui::view::CLUSTER;
 use std::collections::BTreeSet;
@@ -96,7 +96,7 @@ fn a_lesson_keeps_its_form_and_marks_the_rows_that_it_means() {
         }
         let (timeline, guide) = Guide::open(lesson, None, None).unwrap();
         let words = course.words(entry, Locale::ENGLISH).unwrap();
-        let mut presenter = LessonPresenter::localized(guide, words.clone(), Locale::ENGLISH, 1);
+        let mut presenter = LessonPresenter::new(guide, words.clone(), Locale::ENGLISH, 1);
         presenter.read_course_files(entry, &sources);
         for (width, height) in SIZES {
             let mut lab = Lab::new(timeline.clone(), Config::default(), Vec::new());
@@ -132,8 +132,8 @@ fn a_presentation_keeps_its_form() {
         if !is_full() && !path.ends_with("demo-node-failure.toml") {
             continue;
         }
-        let plan = Plan::parse("demo.toml", &text).unwrap();
-        let run = Timeline::new(plan.run(&Options::default()).session.clone());
+        let plan = Scenario::parse("demo.toml", &text).unwrap();
+        let run = Timeline::new(plan.run(&RunOptions::default()).session.clone());
         let (mut timeline, _) = Timeline::replay(&run.recording()).unwrap();
         timeline.seek(crate::engine::Time::ZERO).unwrap();
         for (width, height) in SIZES {

@@ -138,11 +138,6 @@ impl Lab {
             || (self.clock.run_for_command && self.is_command_running() && !waits_for_user())
     }
 
-    /// The speed that the user chose, in thousandths of real time. Unlike [`Lab::speed`], it ignores pauses and commands.
-    pub fn chosen_speed(&self) -> u32 {
-        self.clock.speed
-    }
-
     /// The index of the displayed view in [`VIEWS`](crate::tui::view::VIEWS).
     pub fn view(&self) -> usize {
         self.views.current

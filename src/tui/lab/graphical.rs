@@ -156,6 +156,7 @@ impl Lab {
     }
 
     /// The console, the lesson and the editor. Like [`Lab::show`], it clears the redraw flag.
+    #[cfg(feature = "internals")]
     pub fn panes(&mut self) -> impl Serialize + use<'_> {
         self.typed_panes()
     }

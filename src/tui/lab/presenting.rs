@@ -2,8 +2,8 @@
 
 use super::{Focus, Lab};
 use crate::engine::Time;
+use crate::scenario::Scenario;
 use crate::scenario::presentation::Tab;
-use crate::scenario::{Plan, Scenario};
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
 use crate::tui::pane::narration::Narration;
 use crate::tui::pane::slide::SlideView;
@@ -25,13 +25,14 @@ pub(super) struct PresentationView {
 
 impl Lab {
     /// Shows the description and the step names of the scenario whose run the timeline holds.
+    #[cfg(feature = "internals")]
     pub fn narrate(&mut self, scenario: &Scenario) {
         self.narration = Narration::new(scenario, &self.timeline, Vec::new());
         self.changed = true;
     }
 
     /// Like [`Self::narrate`], and presents the plan if it has captions. A question of the Policy lab plays side by side.
-    pub(crate) fn narrate_plan(&mut self, plan: &Plan) {
+    pub(crate) fn narrate_plan(&mut self, plan: &Scenario) {
         if self.views.open_scenario(&self.timeline, plan) {
             self.focus = Focus::View;
             self.clock.speed = SPEED;

@@ -6,7 +6,7 @@ mod detail;
 
 use crate::engine::EventId;
 use crate::observe::assessment::Assessment;
-use crate::scenario::Plan;
+use crate::scenario::Scenario;
 use crate::scenario::presentation::Tab;
 use crate::session::shell::ShellError;
 use crate::session::{Timeline, TrafficSwitch};
@@ -156,7 +156,7 @@ impl ViewPane {
     }
 
     /// Notes the scenario whose run the timeline holds. Returns true if it is a question, which is then opened.
-    pub fn open_scenario(&mut self, timeline: &Timeline, plan: &Plan) -> bool {
+    pub fn open_scenario(&mut self, timeline: &Timeline, plan: &Scenario) -> bool {
         self.scheduling.set_scenario(timeline, plan);
         let Some(line) = self.scheduling.question.as_ref().map(|question| question.alternative) else { return false };
         self.current = SCHEDULER;

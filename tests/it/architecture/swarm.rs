@@ -6,7 +6,7 @@ use super::{Source, assert_no_violations};
 /// The modules of `swarm`, lowest first.
 const ORDER: &str = "api client clock filesystem rules object store component ca allocator scheduler orchestrator rebalancer \
                      invariants dispatcher agent networkdb settings rpc controlapi logbroker manager network cpu \
-                     requests autoscaler proxy daemon world control";
+                     requests autoscaler proxy daemon world";
 
 #[test]
 fn modules_of_swarm_depend_downward() {

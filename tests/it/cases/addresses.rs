@@ -3,9 +3,9 @@
 use super::{assert_fails, assert_has, field};
 use crate::support::{parse_scenario, root};
 use swarmlab::Lab;
-use swarmlab::engine::Duration;
-use swarmlab::scenario::run::{Options, run};
-use swarmlab::swarm::world::{World, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::swarm::world::{World, WorldConfig};
 
 const WEB_ON_WORKER: &str = "docker service create -q --name web -p 8080:80 --constraint node.role==worker nginx";
 const READY: &str = r#"nodes["w1"].status == "ready""#;
@@ -25,7 +25,7 @@ fn a_configured_host_is_not_reached_at_a_foreign_address() {
         let step = format!("[[step]]\nat = \"0s\"\nrun = '''{}'''", script.replace("--advertise-addr", flag));
         let scenario = parse_scenario(&format!("format = 1\nname = \"c\"\nduration = \"100s\"\n{cluster}\n{step}"));
         let printed: String =
-            run(&scenario, &Options::default()).printed.into_iter().map(|out| out.chunk.text).collect();
+            scenario.run(&RunOptions::default()).printed.into_iter().map(|out| out.chunk.text).collect();
         let out = printed.split_whitespace().collect::<Vec<_>>().join(" ");
         assert_eq!((out.matches("Ready").count(), out.matches("<html>").count()), (2, 1), "{out}");
         assert_has(&out, "h2 advertises 192.0.2.7");

@@ -5,7 +5,7 @@ use crate::support::sample;
 use crate::support::sandbox::Sandbox;
 use crate::tui::live::Ui;
 use serde_json::json;
-use swarmlab::engine::Seed;
+use swarmlab::internals::engine::Seed;
 
 const CREATE: &str = "docker service create -d --name web -p 80:80 nginx:${TAG:-latest}";
 

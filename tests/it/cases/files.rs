@@ -99,7 +99,7 @@ fn a_recording_survives_conversion_to_crlf() {
     let (why, text) = (sandbox.ok("why a.rec leader", ""), sandbox.read("a.rec"));
     sandbox.edit("a.rec", "\n", "\r\n");
     assert_eq!(sandbox.ok("why a.rec leader", ""), why);
-    assert_eq!(swarmlab::session::Recording::parse(&sandbox.read("a.rec")).unwrap().to_text(), text);
+    assert_eq!(swarmlab::internals::session::Recording::parse(&sandbox.read("a.rec")).unwrap().to_text(), text);
     sandbox.edit("a.rec", "election_tick = 10", "election_tick = 4294967295");
     assert_eq!(sandbox.run("why a.rec leader", "").status, Some(2));
 }

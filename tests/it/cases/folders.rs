@@ -8,8 +8,8 @@ use crate::support::sandbox::Sandbox;
 use crate::support::{ProcessOutput, compiled, root};
 use std::collections::BTreeSet;
 use std::path::Path;
-use swarmlab::session::{FileRequest, Input, Recording, Session};
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::session::{FileRequest, Input, Recording, Session};
+use swarmlab::internals::swarm::world::WorldConfig;
 
 const LAB: &str = "--managers 1 --workers 0";
 const WEB: &str = "services:\n  web:\n    image: nginx:1.27\n";

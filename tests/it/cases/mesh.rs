@@ -2,8 +2,8 @@
 
 use super::{case_text, lab_after};
 use crate::support::cluster::TestCluster;
-use swarmlab::swarm::network::gossip::plane::Fidelity;
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::swarm::network::gossip::plane::Fidelity;
+use swarmlab::internals::swarm::world::WorldConfig;
 
 /// The numbers of a comment such as `# runs: 3 27`.
 fn header(script: &str, name: &str) -> Vec<u64> {

@@ -2,7 +2,7 @@
 
 use super::{assert_fails, assert_has, field, lab_after};
 use crate::support::sandbox::Sandbox;
-use swarmlab::session::{Recording, Session};
+use swarmlab::internals::session::{Recording, Session};
 
 const FLAGS: &str = "--hosts boss=192.168.56.10,left=192.168.56.11,right --share app";
 

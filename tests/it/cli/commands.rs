@@ -494,13 +494,13 @@ fn docs_lists_its_pages_and_the_reference_scenario_runs() {
         ("lab", &["| `partition ", "clock HOST"]),
         ("scenario", &["[[expect]]"]),
         ("conditions", &["`services[NAME].running`", "`answer("]),
-        ("chance", &["shuffled"]),
+        ("scenarios", &["shuffled"]),
         ("recovery", &["--force-new-cluster"]),
         ("keys", &["`Space`"]),
         ("limits", &["| Hosts | 5000 |"]),
     ];
     for (page, expected) in expected {
-        let listed = page.replace("chance", "scenarios").replace("recovery", "getting-started");
+        let listed = page.replace("recovery", "getting-started");
         assert!(list.stdout.contains(&format!("swarmlab docs {listed} ")), "{page}");
         let printed = run_program(&["docs", page]).stdout;
         assert!(expected.iter().all(|word| printed.contains(word)), "{page}: {printed}");

@@ -2,7 +2,7 @@
 
 use crate::support::sandbox::Sandbox;
 use serde_json::{Value, json};
-use swarmlab::drill::{Drill, Options, Report};
+use swarmlab::internals::drill::{Drill, Options, Report};
 
 const ROBUST_STACK: &str = "\
 services:

@@ -5,11 +5,11 @@
 use crate::support::{cases, root};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use swarmlab::Lab;
-use swarmlab::docker::{Action, Client, Environment, Input};
-use swarmlab::engine::{Duration, Seed, Stream};
-use swarmlab::net::HostId;
-use swarmlab::session::{Input as Recorded, Recording, Session};
-use swarmlab::swarm::world::{ClientEvent, event::ClientId};
+use swarmlab::internals::docker::{Action, Client, Environment, Input};
+use swarmlab::internals::engine::{Duration, Seed, Stream};
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::session::{Input as Recorded, Recording, Session};
+use swarmlab::internals::swarm::world::{ClientEvent, event::ClientId};
 
 /// Values at the edges of common types, separated by spaces.
 const VALUES: &str = "0 -1 1 2 255 65535 65536 2147483648 4294967295 4294967296 9223372036854775807 -9223372036854775808 \

@@ -1,8 +1,8 @@
 //! The deepest input that each parser accepts fits the 2 MB of stack that a test thread has.
 
 use swarmlab::Lab;
-use swarmlab::observe::WorldView;
-use swarmlab::predicate::{Condition, Verdict};
+use swarmlab::internals::observe::WorldView;
+use swarmlab::internals::predicate::{Condition, Verdict};
 
 fn nested(open: &str, inner: &str, close: &str, depth: usize) -> String {
     format!("{}{inner}{}", open.repeat(depth), close.repeat(depth))

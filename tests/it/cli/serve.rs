@@ -12,7 +12,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::UnixStream;
 use std::path::PathBuf;
 use std::process::{Child, Stdio};
-use swarmlab::session::{Recording, Session};
+use swarmlab::internals::session::{Recording, Session};
 
 /// A server with a stopped clock. It exits when its stdin is closed.
 struct Server {

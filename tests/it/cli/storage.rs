@@ -6,8 +6,8 @@ use crate::support::sample;
 use crate::support::sandbox::Sandbox;
 use crate::support::terminal::Pty;
 use std::os::unix::fs::{PermissionsExt, symlink};
-use swarmlab::engine::{Seed, limits};
-use swarmlab::session::{Recording, Session};
+use swarmlab::internals::engine::{Seed, limits};
+use swarmlab::internals::session::{Recording, Session};
 
 #[test]
 #[ignore = "slow"]
@@ -98,8 +98,8 @@ fn other_files_are_refused_or_backed_up() {
 fn replayed_lines_cannot_touch_real_files() {
     let sandbox = Sandbox::empty("replayed");
     sandbox.write("private.txt", "confidential\n");
-    let mut session = Session::new(&swarmlab::swarm::world::WorldConfig::swarm(0, 1, 0));
-    let terminal = session.open(swarmlab::net::HostId(0), None);
+    let mut session = Session::new(&swarmlab::internals::swarm::world::WorldConfig::swarm(0, 1, 0));
+    let terminal = session.open(swarmlab::internals::net::HostId(0), None);
     session.type_lines(terminal, "sleep 1; put private.txt as a; save stolen.rec").unwrap();
     sandbox.write("received.rec", &session.recording().to_text());
     sandbox.ok("play received.rec --plain", "wait 5s\nsave mine.rec\n");

@@ -6,12 +6,12 @@ use crate::support::{root, sample, scratch_folder};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use swarmlab::engine::Duration;
-use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::keymap::Action;
-use swarmlab::tui::{Lab, export};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::session::{Session, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::keymap::Action;
+use swarmlab::internals::tui::{Lab, export};
 
 #[test]
 fn characters_typed_with_altgr_reach_every_text_field() {

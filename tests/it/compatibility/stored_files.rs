@@ -15,8 +15,8 @@ mod saved_work;
 use crate::support::sandbox::Sandbox;
 use crate::support::{bundled_scenarios, root};
 use serde_json::{Value, json};
-use swarmlab::scenario::run::Options;
-use swarmlab::session::MODEL;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::MODEL;
 
 /// Keys whose values must not change. Other keys only have to be present.
 #[rustfmt::skip]
@@ -132,11 +132,11 @@ fn assert_fields(sandbox: &Sandbox) {
 #[test]
 #[ignore = "slow"]
 fn fingerprints_change_only_with_the_model_version() {
-    let line = |(_, scenario): &(_, swarmlab::scenario::Plan)| {
+    let line = |(_, scenario): &(_, swarmlab::internals::scenario::Scenario)| {
         format!(
             "{} {}\n",
             scenario.name,
-            scenario.run(&Options { trace: false, ..Options::default() }).session.fingerprint()
+            scenario.run(&RunOptions { trace: false, ..RunOptions::default() }).session.fingerprint()
         )
     };
     let actual: String = bundled_scenarios().iter().map(line).collect();
@@ -153,11 +153,11 @@ fn fingerprints_change_only_with_the_model_version() {
 fn every_released_lesson_revision_is_kept() {
     let released = [2, 4, 3, 3, 2, 3, 2, 2, 2, 3, 3, 2, 2, 3, 3, 2, 2, 2, 1, 1];
     let sources = crate::lessons::sources();
-    let (course, _) = swarmlab::lesson::Course::read("lessons", &sources);
+    let (course, _) = swarmlab::internals::lesson::Course::read("lessons", &sources);
     for (entry, first) in course.lessons.iter().zip(released) {
         for number in first..=entry.lesson.as_ref().unwrap().revision {
             assert!(
-                swarmlab::lesson::revision(entry, &sources, number).is_some(),
+                swarmlab::internals::lesson::revision(entry, &sources, number).is_some(),
                 "{}/revisions/{number}.toml",
                 entry.folder
             );
@@ -241,8 +241,10 @@ fn grades_survive_changed_timers_images_and_preludes() {
 #[cfg(target_os = "linux")]
 fn progress_and_configuration_are_kept_and_a_begun_lesson_resumes() {
     let sandbox = Sandbox::with_fixtures("compat-progress");
-    let progress =
-        || swarmlab::lesson::progress::Progress::parse(&sandbox.read("data/swarmlab/lessons/progress.toml")).unwrap();
+    let progress = || {
+        swarmlab::internals::lesson::progress::Progress::parse(&sandbox.read("data/swarmlab/lessons/progress.toml"))
+            .unwrap()
+    };
     let before = progress();
     sandbox.edit("data/swarmlab/lessons/drain.rec", "--name web --replicas 6", "--replicas 6 --name web");
     let output = sandbox.ok("learn 7 --plain", "a\n2\n");
@@ -251,14 +253,17 @@ fn progress_and_configuration_are_kept_and_a_begun_lesson_resumes() {
     assert_eq!((after.lessons["drain"].steps, after.lessons["drain"].model.as_str()), (1, MODEL));
     assert_eq!(after.lessons["init-join"], before.lessons["init-join"]);
     assert_eq!(sandbox.grades("data/swarmlab/lessons/drain.rec")[0]["points"], 12);
-    let config = swarmlab::tui::config::Config::parse(&sandbox.read("config/swarmlab/config.toml"), Default::default());
+    let config = swarmlab::internals::tui::config::Config::parse(
+        &sandbox.read("config/swarmlab/config.toml"),
+        Default::default(),
+    );
     assert!(config.unwrap().mouse);
 }
 
 #[test]
 #[ignore = "slow"]
 fn a_lesson_that_gained_steps_resumes_with_its_own_revision() {
-    use swarmlab::lesson::{Attempt, Claim, Course, revision};
+    use swarmlab::internals::lesson::{Attempt, Claim, Course, revision};
     let sources = crate::lessons::sources();
     let (course, _) = Course::read("lessons", &sources);
     let entry = course.lessons.iter().find(|entry| entry.id == "stacks").unwrap();

@@ -5,9 +5,9 @@
 
 use crate::support::TIMECHECK;
 use crate::support::cluster::{LineResult, TestCluster};
-use swarmlab::engine::Duration;
-use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{HostSpec, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::swarm::object::Role;
+use swarmlab::internals::swarm::world::{HostSpec, WorldConfig};
 
 /// One host that is not in a swarm.
 fn single_host() -> TestCluster {

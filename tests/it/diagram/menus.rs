@@ -4,8 +4,8 @@ use super::{cluster, column, host, list, run, swarm, tasks};
 use crate::support::full_run;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use swarmlab::engine::Duration;
-use swarmlab::tui::{DiagramSubject, Lab};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::tui::{DiagramSubject, Lab};
 
 fn commands(lab: &Lab, subject: &DiagramSubject, kind: &str) -> Vec<String> {
     let menu = json!(lab.diagram_menu(subject));
@@ -16,7 +16,7 @@ fn commands(lab: &Lab, subject: &DiagramSubject, kind: &str) -> Vec<String> {
 /// Runs a command in a copy of the lab's session, and checks its exit status.
 fn assert_works(lab: &Lab, command: &str) {
     let mut session = lab.timeline().present().clone();
-    let terminal = session.open(swarmlab::net::HostId(0), None);
+    let terminal = session.open(swarmlab::internals::net::HostId(0), None);
     session.type_lines(terminal, &format!("{command}\necho status=$?")).expect("the command is valid");
     session.run_terminal(terminal, session.world().now() + Duration::from_secs(200));
     let output: String = session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect();

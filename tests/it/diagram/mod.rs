@@ -6,13 +6,13 @@ mod subjects;
 mod truth;
 
 use serde_json::{Value, json};
-use swarmlab::engine::Duration;
-use swarmlab::i18n::Locale;
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::{Input, Session, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::{DiagramInput, DiagramSubject, Lab};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::{Input, Session, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::{DiagramInput, DiagramSubject, Lab};
 
 /// A swarm whose service `web` has six replicas and publishes port 80. The time is 15 s.
 fn swarm(managers: usize, workers: usize) -> Lab {

@@ -4,10 +4,10 @@ use super::{cluster, column, host, list, run, swarm, tasks, until};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use serde_json::{Value, json};
-use swarmlab::engine::Duration;
-use swarmlab::i18n::Locale;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::{DiagramInput, Lab, Sandbox, export};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::{DiagramInput, Lab, Sandbox, export};
 
 fn sandbox(kind: Sandbox, line: &str, seconds: i64) -> Lab {
     let mut lab = Lab::new(kind.start(), Config::default(), Vec::new());
@@ -266,9 +266,9 @@ fn counters_state_their_period_and_the_lane_shows_the_share_of_failures() {
     assert_eq!((sum("served"), sum("failed")), (200, 40));
     assert!(list(&lane).iter().all(|span| span["served"].as_u64() > span["failed"].as_u64()), "{lane}");
     // Closes the summary of the load, which covers the counters.
-    lab.act(swarmlab::tui::keymap::Action::Back);
+    lab.act(swarmlab::internals::tui::keymap::Action::Back);
     shows(&mut lab, &["since 15s: 200 succeeded, 40 failed"]);
-    lab.act(swarmlab::tui::keymap::Action::View(3));
+    lab.act(swarmlab::internals::tui::keymap::Action::View(3));
     let text = screen(&mut lab, 80, 24);
     let lane = text.lines().find(|line| line.starts_with(" requests")).unwrap();
     assert!(lane.contains('▂') && !lane.contains('✗'), "{text}");

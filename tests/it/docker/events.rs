@@ -2,7 +2,7 @@
 //! `daemon/network.go` and `daemon/volumes_unix.go`.
 
 use crate::support::cluster::TestCluster;
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 
 fn ok(lab: &mut TestCluster, line: &str) -> String {
     let result = lab.run("m1", line);

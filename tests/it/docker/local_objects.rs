@@ -2,9 +2,9 @@
 //! (cli.md §5.8, §13).
 
 use crate::support::cluster::TestCluster;
-use swarmlab::engine::Duration;
-use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{HostSpec, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::swarm::object::Role;
+use swarmlab::internals::swarm::world::{HostSpec, WorldConfig};
 
 fn one_manager() -> TestCluster {
     TestCluster::of(WorldConfig::of(1, vec![HostSpec::new("m1", Some(Role::Manager))]))

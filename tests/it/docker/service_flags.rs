@@ -3,12 +3,12 @@
 //! Follows cli.md §5.2, §5.3, §5.8 and §7.5, and control-plane.md §3.4.
 
 use crate::support::cluster::TestCluster;
-use swarmlab::engine::Duration;
-use swarmlab::scenario::Scenario;
-use swarmlab::scenario::run::{Options, data_centre};
-use swarmlab::swarm::api::Driver;
-use swarmlab::swarm::object::{Generic, Role};
-use swarmlab::swarm::world::{HostSpec, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::swarm::api::Driver;
+use swarmlab::internals::swarm::object::{Generic, Role};
+use swarmlab::internals::swarm::world::{HostSpec, WorldConfig};
 
 fn ok(lab: &mut TestCluster, line: &str) -> String {
     let result = lab.run("m1", line);
@@ -154,7 +154,7 @@ fn a_scenario_configures_generic_resources_and_the_log_driver() {
     };
     let good = text("task_log_driver = \"syslog\"", "generic_resources = [\"ssd=2\", \"gpu=b\", \"gpu=a\"]");
     let scenario = Scenario::parse("x.toml", &good).unwrap_or_else(|errors| panic!("{}", errors.render()));
-    let config = data_centre(&scenario, &Options::default());
+    let config = scenario.config_with(&RunOptions::default());
     let terms: Vec<String> = config.hosts[1].generic.iter().map(Generic::term).collect();
     assert_eq!(terms, ["gpu=b", "gpu=a", "ssd=2"]);
     assert_eq!(config.settings.task_log_driver.map(|driver| driver.name).as_deref(), Some("syslog"));

@@ -4,7 +4,7 @@
 
 use crate::support::TIMECHECK;
 use crate::support::cluster::{TestCluster, cells};
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 
 /// The untruncated image of a service's first task.
 fn first_task_image(lab: &mut TestCluster, service: &str) -> String {

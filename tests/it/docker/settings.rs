@@ -13,9 +13,9 @@ use crate::support::{compiled, sample};
 use experiments::Experiment;
 use inventory::Inventory;
 use std::collections::{BTreeMap, BTreeSet};
-use swarmlab::engine::Duration;
-use swarmlab::swarm::object::Generic;
-use swarmlab::swarm::world::{HostSpec, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::swarm::object::Generic;
+use swarmlab::internals::swarm::world::{HostSpec, WorldConfig};
 
 /// What a script printed and assumed.
 #[derive(Clone, Debug)]

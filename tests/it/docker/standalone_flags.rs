@@ -1,7 +1,7 @@
 //! Flags of `run`, `exec` and `network create` that must have Docker's exact effect.
 
 use crate::support::cluster::TestCluster;
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 
 #[test]
 fn stop_uses_the_containers_timeout_unless_it_is_given_one() {

@@ -2,9 +2,9 @@
 //! constructs and client details. Follows cli.md.
 
 use crate::support::cluster::{LineResult, TestCluster};
-use swarmlab::engine::Duration;
-use swarmlab::session::Session;
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::session::Session;
+use swarmlab::internals::swarm::world::WorldConfig;
 
 fn ok(lab: &mut TestCluster, line: &str) -> String {
     let result = lab.run("m1", line);

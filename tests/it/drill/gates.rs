@@ -4,7 +4,7 @@ use super::{ids, prepare, prepare_on, report};
 use crate::support::sandbox::Sandbox;
 use crate::support::{root, sample};
 use serde_json::Value;
-use swarmlab::drill::{Drill, Report};
+use swarmlab::internals::drill::{Drill, Report};
 
 fn case(name: &str) -> String {
     std::fs::read_to_string(root().join("tests/cases/gates").join(name)).unwrap()

@@ -5,7 +5,7 @@ use super::{ids, prepare, report};
 use crate::support::sandbox::Sandbox;
 use crate::support::{compiled, root};
 use serde_json::Value;
-use swarmlab::drill::Report;
+use swarmlab::internals::drill::Report;
 
 pub(super) fn cases(name: &str) -> Sandbox {
     let sandbox = Sandbox::empty(&format!("drill-grid-{name}"));

@@ -2,7 +2,7 @@
 
 use super::{case, ids, prepare, prepare_on, report, run};
 use serde_json::Value;
-use swarmlab::drill::{Drill, Options, Report};
+use swarmlab::internals::drill::{Drill, Options, Report};
 
 /// The messages of the data and outage findings.
 fn serious(report: &Value) -> Vec<String> {

@@ -17,7 +17,7 @@ mod stand_ins;
 mod traffic;
 
 use serde_json::Value;
-use swarmlab::drill::{Drill, Options, Report};
+use swarmlab::internals::drill::{Drill, Options, Report};
 
 /// A stack from the `cases` folder.
 macro_rules! case {

@@ -66,7 +66,7 @@ fn a_global_proxy_splits_its_certificates() {
 fn a_volume_without_the_data_is_not_left_behind() {
     assert_findings(case!("unused-volume.yml"), "drain", &["db data-not-persisted", "queue data-not-persisted"]);
     let drill = super::prepare(&[("stack.yml", case!("unused-volume.yml"))]);
-    let text = swarmlab::drill::Report::new(&drill).to_brief_text();
+    let text = swarmlab::internals::drill::Report::new(&drill).to_brief_text();
     assert!(text.lines().any(|line| line.contains("queue") && line.contains("/data")), "{text}");
     assert!(!text.lines().any(|line| line.contains("queue") && line.contains("postgresql")), "{text}");
 }

@@ -61,7 +61,7 @@ fn the_results_of_twelve_services_fit_the_last_screen() {
     let kinds = ["image: a/a", "image: mongo", "image: a/b, deploy: { restart_policy: { condition: none } }"];
     let services: String = (0..12).map(|it| format!("  long-service-name-{it}: {{ {} }}\n", kinds[it % 3])).collect();
     let drill = prepare(&[("stack.yml", &format!("services:\n{services}"))]);
-    let mut report = swarmlab::drill::Report::new(&drill);
+    let mut report = swarmlab::internals::drill::Report::new(&drill);
     for alike in drill.experiments.chunk_by(|a, b| a.name[..5] == b.name[..5]) {
         report.add(&alike[0], &alike[0].run(1), "");
     }

@@ -1,8 +1,8 @@
 //! What clients see.
 
 use super::{assert_findings, case, ids, prepare, report, run};
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
 
 const ROLLING: &str = "deploy: { replicas: 2, update_config: { order: start-first } }";
 
@@ -81,9 +81,9 @@ fn an_exported_scenario_has_the_same_failed_requests() {
     let drill = prepare(&[("stack.yml", case!("miss-proxied-traffic.yml"))]);
     let files = drill.files();
     for name in ["node-loss-w1", "host-reboot-w1"] {
-        let mut plan = Plan::parse(name, &files[&format!("{name}.toml")]).unwrap();
+        let mut plan = Scenario::parse(name, &files[&format!("{name}.toml")]).unwrap();
         plan.files = files.clone().into_iter().filter(|(path, _)| path.starts_with("files/")).collect();
-        let outcome = plan.run(&Options::default());
+        let outcome = plan.run(&RunOptions::default());
         let measured = &run(&drill, name)["services"]["web"][name.trim_end_matches("-w1")];
         assert_eq!(measured["failed_requests"], outcome.session.world().requests().failed, "{name}");
         assert!(measured["requests"].as_u64() < Some(outcome.session.world().requests().total), "{name}");

@@ -3,7 +3,7 @@
 use super::{case, drill, finding, findings, options, two_workers};
 use crate::support::compiled;
 use serde_json::Value;
-use swarmlab::drill::Options;
+use swarmlab::internals::drill::Options;
 
 /// Without verification the report has the first candidate of every finding, so it cannot hide a harmful one.
 fn candidates(options: &Options, stack: &str, only: &str) -> Value {
@@ -29,9 +29,9 @@ volumes: { data: }";
     let harmful = compiled("replicas(: | to )2|start-first|second task|relax|remove");
     for stack in [&case("advice-dotted-folder.yml"), &case("advice-queue.yml"), singletons] {
         let read = [("stack.yml", stack)];
-        let drill = swarmlab::drill::Drill::prepare(&workers(1), &super::reader(&read)).unwrap();
-        let mut report = swarmlab::drill::Report::new(&drill);
-        report.max_outage = Some(swarmlab::engine::Duration::ZERO);
+        let drill = swarmlab::internals::drill::Drill::prepare(&workers(1), &super::reader(&read)).unwrap();
+        let mut report = swarmlab::internals::drill::Report::new(&drill);
+        report.max_outage = Some(swarmlab::internals::engine::Duration::ZERO);
         let is_wanted = |name: &str| name.starts_with("drain") || name.ends_with("update");
         drill
             .experiments

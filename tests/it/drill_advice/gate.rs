@@ -91,8 +91,9 @@ fn a_guess_about_a_signal_handler_exceeds_no_limit() {
     let guessed = known.replace("-m http.server 80", "app.py");
     for (stack, limit, is_exceeded) in [(known, 50, true), (&guessed, 50, false), (&guessed, 1, true)] {
         let files = [("stack.yml", stack)];
-        let drill = swarmlab::drill::Drill::prepare(&super::options(&["stack.yml"]), &super::reader(&files)).unwrap();
-        let mut report = swarmlab::drill::Report::new(&drill);
+        let drill = swarmlab::internals::drill::Drill::prepare(&super::options(&["stack.yml"]), &super::reader(&files))
+            .unwrap();
+        let mut report = swarmlab::internals::drill::Report::new(&drill);
         report.max_failed_requests = Some(limit);
         let update = drill.experiments.iter().find(|it| it.name.starts_with("update")).unwrap();
         report.add(update, &update.run(1), "");

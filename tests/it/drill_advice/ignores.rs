@@ -2,7 +2,7 @@
 
 use super::{drill, findings, options, reader};
 use serde_json::{Value, json};
-use swarmlab::drill::Drill;
+use swarmlab::internals::drill::Drill;
 
 #[test]
 #[ignore = "slow"]

@@ -8,7 +8,7 @@ mod reports;
 
 use crate::support::sandbox::Sandbox;
 use serde_json::Value;
-use swarmlab::drill::{Drill, Experiment, Options, Report};
+use swarmlab::internals::drill::{Drill, Experiment, Options, Report};
 
 /// One manager that runs no tasks, and two workers.
 const CLUSTER: &str = r#"cluster.host = [

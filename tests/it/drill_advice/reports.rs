@@ -5,7 +5,7 @@ use crate::drill::SLOW_RESTARTS;
 use crate::support::sandbox::Sandbox;
 use crate::support::{program, root};
 use serde_json::{Value, json};
-use swarmlab::drill::Drill;
+use swarmlab::internals::drill::Drill;
 
 #[test]
 #[ignore = "slow"]

@@ -4,13 +4,13 @@ use super::{Sources, Student, catalogue};
 use crate::support::compiled;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use swarmlab::engine::Time;
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::incident::Exercise;
-use swarmlab::session::shell::verb::table;
-use swarmlab::session::{Recording, Timeline};
-use swarmlab::tui::config::Config;
-use swarmlab::tui::{Lab, export, keymap};
+use swarmlab::internals::engine::Time;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::lesson::incident::Exercise;
+use swarmlab::internals::session::shell::verb::table;
+use swarmlab::internals::session::{Recording, Timeline};
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::{Lab, export, keymap};
 
 const ALLOWED: [&str; 10] = ["on", "wait", "open", "load", "boot", "stop", "put", "save", "mark", "help"];
 
@@ -67,8 +67,13 @@ fn files_do_not_spell_out_the_setup() {
     assert!(!text.contains("label-r") && !text.contains("storage"), "{text}");
     let recording = Recording::parse(&text).expect("a recording");
     assert_eq!(recording.inputs, student.timeline.recording().inputs);
-    assert!(swarmlab::scenario::write::scenario(&recording, "x").is_err_and(|error| error.contains("incident")));
-    assert!(swarmlab::lesson::draft::from_recording(&recording, "x").is_err_and(|error| error.contains("incident")));
+    assert!(
+        swarmlab::internals::scenario::write::scenario(&recording, "x").is_err_and(|error| error.contains("incident"))
+    );
+    assert!(
+        swarmlab::internals::lesson::draft::Draft::of_recording(&recording, "x")
+            .is_err_and(|error| error.contains("incident"))
+    );
     let (replayed, _) = Timeline::replay(&recording).expect("it replays");
     let journal = format!("{:?}", replayed.journal().collect::<Vec<_>>());
     assert!(replayed.is_restricted() && journal.contains("node ls") && !journal.contains("storage"), "{journal}");

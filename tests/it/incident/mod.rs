@@ -12,12 +12,12 @@ mod variety;
 use crate::support::{compiled, root, sample};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
-use swarmlab::engine::Duration;
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::grade::{Attempt, Grader, Outcome, personal_seed};
-use swarmlab::lesson::incident::{Catalogue, Exercise, Request, TOPICS, verify};
-use swarmlab::lesson::{Course, InputResult, LessonPresenter, Sources};
-use swarmlab::session::{EnterOutcome, Timeline};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::lesson::grade::{Attempt, Grader, Outcome, personal_seed};
+use swarmlab::internals::lesson::incident::{Catalogue, Exercise, Request, TOPICS, verify};
+use swarmlab::internals::lesson::{Course, InputResult, LessonPresenter, Sources};
+use swarmlab::internals::session::{EnterOutcome, Timeline};
 
 /// The topic that [`only`] gives to a cause.
 const CHOSEN: &str = "chosen";

@@ -3,9 +3,9 @@
 use super::{Outcome, Sources, Student, catalogue, grade, only, result};
 use crate::support::sandbox::Sandbox;
 use crate::support::{compiled, root, sample};
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::grade::personal_seed;
-use swarmlab::lesson::incident::{Exercise, Request};
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::lesson::grade::personal_seed;
+use swarmlab::internals::lesson::incident::{Exercise, Request};
 
 fn solved(mut student: Student) -> String {
     student.repair();

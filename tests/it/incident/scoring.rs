@@ -3,9 +3,9 @@
 use super::{Outcome, Sources, Student, catalogue, result};
 use crate::support::sandbox::Sandbox;
 use crate::support::{root, sample};
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::incident::Exercise;
-use swarmlab::session::Recording;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::lesson::incident::Exercise;
+use swarmlab::internals::session::Recording;
 
 /// Tries every common repair on every host and service, and submits without a diagnosis.
 const BLANKET_REPAIR: &str = include_str!("blanket-repair.txt");

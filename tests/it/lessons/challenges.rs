@@ -24,7 +24,7 @@ fn writing_steps() -> (Timeline, LessonPresenter) {
     let (first, _) = lesson.step("write").unwrap();
     lesson.steps.drain(..first);
     let (mut timeline, guide) = Guide::open(&Arc::new(lesson), None, Some(80)).unwrap();
-    let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En, 16);
+    let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En.into(), 16);
     enter(&mut timeline, &mut presenter, "");
     (timeline, presenter)
 }
@@ -83,7 +83,7 @@ fn the_banner_keeps_the_cause_to_itself_until_the_solution_is_opened() {
     lab.teach(student.presenter);
     let reveals = |lab: &mut Lab| {
         let cause = serde_json::json!(lab.diagram())["cluster"]["swarms"][0]["cause"].take();
-        let menu = serde_json::json!(lab.diagram_menu(&swarmlab::tui::DiagramSubject::Assessment));
+        let menu = serde_json::json!(lab.diagram_menu(&swarmlab::internals::tui::DiagramSubject::Assessment));
         [cause, menu].map(|shown| shown.to_string().contains("db_password"))
     };
     assert_eq!(reveals(&mut lab), [false; 2]);

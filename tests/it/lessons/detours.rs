@@ -2,8 +2,8 @@
 
 use super::straying::course_with;
 use super::*;
-use swarmlab::lesson::revision;
-use swarmlab::lesson::trial::{Finding, Flaw, try_detours};
+use swarmlab::internals::lesson::revision;
+use swarmlab::internals::lesson::trial::{Finding, Flaw, try_detours};
 
 const INDEX: &str = "format = 1\n[[lesson]]\nid = \"demo\"\n";
 

@@ -111,7 +111,7 @@ fn a_long_challenge_opens_with_its_notice_and_rests_on_its_task() {
     let course = course();
     let (index, entry) = course.find("production-stack").unwrap();
     let (mut timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, None).unwrap();
-    let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En, index + 1);
+    let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En.into(), index + 1);
     for line in include_str!("../../cases/focus/21-first-steps.txt").lines() {
         enter(&mut timeline, &mut presenter, line);
     }
@@ -147,7 +147,7 @@ fn presenter_notes_show_the_answer_and_correctable_votes() {
 fn enter_after_the_summary_requests_the_next_lesson() {
     let lesson = Arc::new(parse_lesson("lesson.toml", &draft::skeleton("short")).unwrap());
     let (mut timeline, guide) = Guide::open(&lesson, None, None).unwrap();
-    let mut presenter = LessonPresenter::new(guide, Arc::default(), Language::En, 1);
+    let mut presenter = LessonPresenter::new(guide, Arc::default(), Language::En.into(), 1);
     presenter.offer_next();
     for line in ["", "docker node ls", ""] {
         enter(&mut timeline, &mut presenter, line);
@@ -155,7 +155,7 @@ fn enter_after_the_summary_requests_the_next_lesson() {
     assert!(!presenter.next_requested());
     let mut lab = small_lab(timeline);
     lab.teach(presenter);
-    assert_eq!(lab.enter(""), swarmlab::tui::TerminalAction::Quit);
+    assert_eq!(lab.enter(""), swarmlab::internals::tui::TerminalAction::Quit);
     assert!(lab.lesson().unwrap().next_requested());
 }
 
@@ -164,7 +164,7 @@ fn a_violated_rule_is_reported_before_the_next_command() {
     let text = draft::skeleton("short") + "never = 'ran(\"docker service ls\")'\n";
     let (mut timeline, guide) =
         Guide::open(&Arc::new(parse_lesson("lesson.toml", &text).unwrap()), None, None).unwrap();
-    let mut presenter = LessonPresenter::new(guide, Arc::default(), Language::En, 1);
+    let mut presenter = LessonPresenter::new(guide, Arc::default(), Language::En.into(), 1);
     enter(&mut timeline, &mut presenter, "");
     assert!(enter(&mut timeline, &mut presenter, "docker service ls").contains("`again`"));
     assert_eq!(presenter.guide.flow.phase(), Phase::Broken);

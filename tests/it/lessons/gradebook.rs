@@ -4,14 +4,14 @@ use super::*;
 use crate::support::sandbox::Sandbox;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use swarmlab::lesson::Attempt;
-use swarmlab::lesson::grade::Grader;
+use swarmlab::internals::lesson::Attempt;
+use swarmlab::internals::lesson::grade::Grader;
 
 /// Lesson 6 for a student, after the first `lines` entries of `FIRST_STEPS`.
 fn student_at(course: &Course, student: &str, lines: usize) -> (Timeline, LessonPresenter) {
     let Attempt { mut timeline, guide, .. } = Attempt::start(&node_failure(course), None, Some(student), None).unwrap();
     let text = course.find("node-failure").unwrap().1.words[&Language::En].clone();
-    let mut presenter = LessonPresenter::new(guide, text, Language::En, 6);
+    let mut presenter = LessonPresenter::new(guide, text, Language::En.into(), 6);
     FIRST_STEPS[..lines].iter().for_each(|line| drop(enter(&mut timeline, &mut presenter, line)));
     (timeline, presenter)
 }
@@ -45,7 +45,10 @@ fn each_student_has_their_own_option_order_and_scripts_keep_their_letters() {
                     presenter.words().predictions[&prediction.id].options[&prediction.options[chosen].id].text,
                     text
                 );
-                assert!(!is_script || letter == swarmlab::lesson::letter(chosen).to_string(), "{student} {letter}");
+                assert!(
+                    !is_script || letter == swarmlab::internals::lesson::letter(chosen).to_string(),
+                    "{student} {letter}"
+                );
             }
         }
     }
@@ -54,7 +57,7 @@ fn each_student_has_their_own_option_order_and_scripts_keep_their_letters() {
 
 fn graded(course: &Course, timeline: &Timeline) -> Value {
     let attempt = Grader::new(course, &sources()).grade("s1", &timeline.recording().to_text());
-    marks::attempts_json(&[attempt]).parse::<Value>().unwrap()["grades"][0].clone()
+    marks::class_json(&[attempt], serde_json::json!([])).parse::<Value>().unwrap()["grades"][0].clone()
 }
 
 #[test]

@@ -34,19 +34,19 @@ use std::io::Write;
 use std::path::Path;
 use std::process::Stdio;
 use std::sync::{Arc, LazyLock};
-use swarmlab::engine::{Duration, Time};
-use swarmlab::lesson::grade::{Grade, Outcome, class, grade, grade_all, marks, personal_seed};
-use swarmlab::lesson::progress::Progress;
-use swarmlab::lesson::trial::validate;
-use swarmlab::lesson::{
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::lesson::grade::{Attempt, Grade, Grader, Outcome, class, marks, personal_seed};
+use swarmlab::internals::lesson::progress::Progress;
+use swarmlab::internals::lesson::trial::validate;
+use swarmlab::internals::lesson::{
     Course, Guide, InputResult, Language, Lesson, LessonPresenter, Line, Phase, Sources, draft, parse_lesson,
 };
-use swarmlab::net::HostId;
-use swarmlab::session::{Recording, Session, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::messages::Messages;
-use swarmlab::tui::{Lab, export};
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::session::{Recording, Session, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::messages::Messages;
+use swarmlab::internals::tui::{Lab, export};
 
 pub fn sources() -> Sources {
     fn collect(folder: &Path, prefix: &str, out: &mut Sources) {
@@ -83,7 +83,7 @@ fn node_failure(course: &Course) -> Arc<Lesson> {
 fn open_lesson(course: &Course, language: Language, seed: Option<u64>) -> (Timeline, LessonPresenter) {
     let (index, entry) = course.find("node-failure").expect("the item exists");
     let (timeline, guide) = Guide::open(&node_failure(course), seed, None).expect("the lesson opens");
-    (timeline, LessonPresenter::new(guide, entry.words[&language].clone(), language, index + 1))
+    (timeline, LessonPresenter::new(guide, entry.words[&language].clone(), language.into(), index + 1))
 }
 
 /// Enters a line in plain mode and returns the lesson's response.
@@ -118,6 +118,14 @@ const FIRST_STEPS: [&str; 15] = [
     "",
 ];
 
+/// Grades a recording without the archived revisions.
+fn grade(course: &Course, student: &str, text: &str, personal: bool) -> Grade {
+    let sources = Sources::new();
+    let mut grader = Grader::new(course, &sources);
+    grader.personal = personal;
+    grader.grade(student, text).grade
+}
+
 #[test]
 #[ignore = "slow"]
 fn every_bundled_solution_passes_its_checks() {
@@ -126,7 +134,7 @@ fn every_bundled_solution_passes_its_checks() {
         let Some(lesson) = &entry.lesson else { continue };
         let problems = validate(lesson);
         let path = format!("{}/lesson.toml", entry.folder);
-        let errors = swarmlab::lesson::FileErrors::of(&path, &sources[&path], problems);
+        let errors = swarmlab::internals::lesson::FileErrors::of(&path, &sources[&path], problems);
         assert!(errors.problems.is_empty(), "{}", errors.render());
         assert_eq!(entry.words.len(), Language::ALL.len(), "{path}");
     }
@@ -269,19 +277,22 @@ fn a_personal_seed_ties_a_recording_to_its_student() {
 fn class_reports_in_every_format() {
     let course = course();
     let lesson = node_failure(&course);
-    let recordings = vec![
-        ("ann".to_owned(), Ok(solve(&lesson, None, 99, false).to_text())),
-        ("bob".to_owned(), Ok(solve(&lesson, None, 3, true).to_text())),
-        ("eve".to_owned(), Err("cannot be read".to_owned())),
+    let graded = |student, recording: Recording| grade(&course, student, &recording.to_text(), false);
+    let grades = [
+        graded("ann", solve(&lesson, None, 99, false)),
+        graded("bob", solve(&lesson, None, 3, true)),
+        Attempt::unknown("eve", "cannot be read".to_owned()).grade,
     ];
-    let grades: Vec<Grade> = grade_all(&course, &recordings, false);
-    let pages = [class::page(&course, &grades, Language::En), class::student(&course, &grades[1], Language::Ru)];
+    let grades = grades.map(Attempt::from);
+    let page =
+        |language: Language, index: usize| class::pages(&(&course).into(), &grades, language.into()).remove(index).1;
+    let pages = [page(Language::En, 0), page(Language::Ru, 2)];
     snapshot_settings().bind(|| {
-        insta::assert_snapshot!("grades_csv", marks::csv(&grades));
-        insta::assert_snapshot!("grades_junit", marks::junit(&grades));
+        insta::assert_snapshot!("grades_csv", marks::attempts_csv(&grades));
+        insta::assert_snapshot!("grades_junit", marks::attempts_junit(&grades));
         insta::assert_snapshot!("grades_class", pages.join("\n"));
     });
-    assert!(marks::json(&grades).contains("\"misconception\": \"swarm-rebalances\""));
+    assert!(marks::class_json(&grades, serde_json::json!([])).contains("\"misconception\": \"swarm-rebalances\""));
 }
 
 #[test]
@@ -291,10 +302,10 @@ fn the_lesson_pane_in_the_terminal_ui() {
     for (language, size) in [(Language::En, (80, 24)), (Language::Ru, (80, 24)), (Language::En, (120, 40))] {
         let (_, entry) = course.find("node-failure").expect("the item exists");
         let (timeline, guide) = Guide::open(&node_failure(&course), None, Some(80)).expect("the lesson opens");
-        let config = Config { words: Messages::of(language), ..Config::default() };
+        let config = Config { words: Messages::for_locale(language.into()), ..Config::default() };
         let mut lab = Lab::new(timeline, config, Vec::new());
         lab.resize(size.0, size.1);
-        lab.teach(LessonPresenter::new(guide, entry.words[&language].clone(), language, 6));
+        lab.teach(LessonPresenter::new(guide, entry.words[&language].clone(), language.into(), 6));
         let mut screens = String::new();
         let mut draw = |lab: &mut Lab| {
             let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width: size.0, height: size.1 });
@@ -382,13 +393,13 @@ fn a_draft_can_be_played() {
         session.type_lines(terminal, line).expect("the line parses");
         session.run_terminal(terminal, Time::ZERO + Duration::from_minutes(9));
     }
-    let recorded = draft::from_recording(&session.recording(), "drain").expect("something was done");
-    for text in [draft::skeleton("drain"), recorded] {
+    let recorded = draft::Draft::of_recording(&session.recording(), "drain").expect("something was done");
+    for text in [draft::skeleton("drain"), recorded.text] {
         let mut sources = sources();
         sources.retain(|path, _| !path.starts_with("07-drain/"));
         let lesson = parse_lesson("lesson.toml", &text).unwrap_or_else(|errors| panic!("{}", errors.render()));
         for language in Language::ALL {
-            sources.insert(format!("07-drain/{}.toml", language.code()), draft::words(&lesson, language));
+            sources.insert(format!("07-drain/{}.toml", language.code()), draft::placeholders(&lesson, language.into()));
         }
         sources.insert("07-drain/lesson.toml".into(), text);
         let (course, errors) = Course::read("lessons", &sources);

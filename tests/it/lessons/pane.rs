@@ -5,10 +5,10 @@ use super::*;
 use crate::support::{compiled, full_run, sample};
 use rand::seq::IndexedRandom;
 use rand::{Rng, RngExt, SeedableRng};
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::Attempt;
-use swarmlab::lesson::incident::{Catalogue, Exercise, Request};
-use swarmlab::tui::keymap;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::lesson::Attempt;
+use swarmlab::internals::lesson::incident::{Catalogue, Exercise, Request};
+use swarmlab::internals::tui::keymap;
 
 const SMALL: (u16, u16) = (80, 24);
 const LARGE: (u16, u16) = (120, 30);
@@ -92,7 +92,7 @@ impl Window {
             _ => state,
         };
         let width = if self.size == SMALL { 42 } else { 46 };
-        swarmlab::lesson::wrap(text.lines().next().unwrap(), width).remove(0).replace('`', "")
+        swarmlab::internals::lesson::wrap(text.lines().next().unwrap(), width).remove(0).replace('`', "")
     }
 
     /// The subject is on the screen, or what the last row offers leads there and changes nothing.
@@ -210,7 +210,7 @@ fn the_task_or_the_verdict_is_in_reach_after_every_line() {
         let mut random = rand_chacha::ChaCha8Rng::seed_from_u64(seed as u64);
         let language = *Language::ALL.choose(&mut random).unwrap();
         let (timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, Some(80)).unwrap();
-        let presenter = LessonPresenter::new(guide, entry.words[&language].clone(), language, index + 1);
+        let presenter = LessonPresenter::new(guide, entry.words[&language].clone(), language.into(), index + 1);
         stumble_through(Window::new(timeline, presenter, size), &mut random);
     }
 }
@@ -226,7 +226,8 @@ fn a_hint_does_not_erase_a_failed_attempt() {
     let entry = course.find("rolling-update").unwrap().1;
     for size in [SMALL, LARGE] {
         let attempt = Attempt::reopen(&recording, entry, &sources, Locale::ENGLISH).unwrap();
-        let presenter = LessonPresenter::new(attempt.guide, entry.words[&Language::En].clone(), Language::En, 10);
+        let presenter =
+            LessonPresenter::new(attempt.guide, entry.words[&Language::En].clone(), Language::En.into(), 10);
         let mut window = Window::new(attempt.timeline, presenter, size);
         window.enter("docker service update --image nginx:1.27 blog");
         window.enter("hint");

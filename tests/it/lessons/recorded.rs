@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::support::sandbox::Sandbox;
-use swarmlab::lesson::draft::Draft;
+use swarmlab::internals::lesson::draft::Draft;
 
 /// Records a script, and returns the notes and the lesson that `lesson record` makes of it. The lesson must be valid.
 fn record(sandbox: &Sandbox, script: &str) -> (String, Arc<Lesson>) {

@@ -5,9 +5,9 @@ use super::*;
 use crate::support::{ProcessOutput, compiled, sample};
 use crate::tui::live::Ui;
 use serde_json::{Value, json};
-use swarmlab::i18n::Locale;
-use swarmlab::session::shell::check_syntax;
-use swarmlab::session::shell::verb::{VerbDoc, table};
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::session::shell::check_syntax;
+use swarmlab::internals::session::shell::verb::{VerbDoc, table};
 
 /// Mistakes in a value, a condition or the shell's syntax, which cannot be derived from the help.
 const OTHER_MISTAKES: [&str; 14] = [

@@ -100,7 +100,7 @@ fn the_first_compose_file_of_lesson_16_starts_without_rejected_tasks() {
     let mut student = Student::at("16-stacks", "write");
     student.solve();
     let world = student.timeline.present().world();
-    let tasks = swarmlab::observe::View::tasks(&swarmlab::observe::WorldView(world)).unwrap();
+    let tasks = swarmlab::internals::observe::View::tasks(&swarmlab::internals::observe::WorldView(world)).unwrap();
     assert!(tasks.iter().all(|task| task.error.is_empty()), "{tasks:?}");
 }
 
@@ -168,7 +168,7 @@ fn a_step_opens_its_view_and_an_old_attempt_keeps_its_text() {
     assert_mentions(&sandbox.ok("shot new.rec --size 120x40", ""), &["[2 Raft]"]);
 
     let (course, sources) = course_with("10-");
-    let old = swarmlab::lesson::revision(course.find("rolling-update").unwrap().1, &sources, 4).unwrap();
+    let old = swarmlab::internals::lesson::revision(course.find("rolling-update").unwrap().1, &sources, 4).unwrap();
     sandbox.write("old.rec", &solve(&old, None, 4, false).to_text());
     let resumed = sandbox.ok("learn 10 --record old.rec", "\na\n2\n");
     assert_mentions(&resumed, &["Step 5 of", "docker service update --detach", "immediately"]);
@@ -235,7 +235,7 @@ fn an_attempt_at_revision_3_of_lesson_5_keeps_its_grade() {
     let (course, mut sources) = course_with("05-");
     let archived = sources.get_mut("05-spread-scale/revisions/3.toml").unwrap();
     *archived = archived.replace("--reserve-memory 3GB", "--reserve-memory 1GB");
-    let old = swarmlab::lesson::revision(course.find("spread-scale").unwrap().1, &sources, 3).unwrap();
+    let old = swarmlab::internals::lesson::revision(course.find("spread-scale").unwrap().1, &sources, 3).unwrap();
     let recording = solve(&old, None, 5, false).to_text();
     assert!(recording.contains("--reserve-memory 1GB"));
     sandbox.write("old.rec", &recording);

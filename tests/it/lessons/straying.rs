@@ -1,7 +1,7 @@
 //! Bundled lessons stay true when the student strays from the suggested commands.
 
 use super::*;
-use swarmlab::session::Stop;
+use swarmlab::internals::session::Stop;
 
 /// The course with only the lesson in this folder, which loads much faster.
 pub fn course_with(folder: &str) -> (Course, Sources) {
@@ -25,7 +25,7 @@ impl Student {
         let (_, entry) = course.find(folder).unwrap();
         let lesson = entry.lesson.clone().unwrap();
         let (timeline, guide) = Guide::open(&lesson, id.map(|id| personal_seed(id, &lesson.id)), None).unwrap();
-        let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En, 1);
+        let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En.into(), 1);
         presenter.resize(1_000);
         let mut student = Self { timeline, presenter, course: Arc::new(course) };
         for _ in 0..lesson.step(step).unwrap().0 {

@@ -2,7 +2,7 @@
 
 use super::*;
 use serde_json::Value;
-use swarmlab::lesson::grade::Grader;
+use swarmlab::internals::lesson::grade::Grader;
 
 /// A student in plain mode.
 pub struct Student {
@@ -16,7 +16,7 @@ impl Student {
         let (timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, None).unwrap();
         Self {
             timeline,
-            presenter: LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En, index + 1),
+            presenter: LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En.into(), index + 1),
         }
     }
 
@@ -98,7 +98,7 @@ impl Student {
 
 fn grade_of(course: &Course, recording: &str) -> Value {
     let attempt = Grader::new(course, &sources()).grade("s1", recording);
-    serde_json::from_str::<Value>(&marks::attempts_json(&[attempt])).unwrap()["grades"][0].take()
+    serde_json::from_str::<Value>(&marks::class_json(&[attempt], serde_json::json!([]))).unwrap()["grades"][0].take()
 }
 
 #[test]

@@ -3,12 +3,12 @@
 use super::{run, serving, totals};
 use crate::support::run_program;
 use swarmlab::Lab;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::report::RunReport;
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
-use swarmlab::session::shell::check_syntax;
-use swarmlab::session::{Recording, Session, Timeline};
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::report::RunReport;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::shell::check_syntax;
+use swarmlab::internals::session::{Recording, Session, Timeline};
 
 fn web() -> Lab {
     serving("listen=80", "--replicas 2")
@@ -107,7 +107,7 @@ fn it_replays_rewinds_and_undoes() {
 
 #[test]
 fn a_student_cannot_stop_the_traffic_of_a_lesson() {
-    let mut session = web().session().clone();
+    let mut session = Session::clone(web().session());
     let host = session.terminals()[0].host;
     let (teacher, student) = (session.open(host, None), session.open(host, None));
     for line in ["note lesson: next", "load m1 rate=1/s &"] {
@@ -136,10 +136,10 @@ fn a_scenario_gets_the_summary_and_warns_about_empty_checks() {
              [[step]]\nat = '0s'\nrun = 'docker service create -d --name web -p 80:80 nginx'\n\
              [[step]]\nat = '{at}'\nrun = '{line}'\n[[output]]\nstep = 2\n{check}\n"
         );
-        let plan = Plan::parse("x.toml", &text).unwrap();
-        let outcome = plan.run(&Options::default());
+        let plan = Scenario::parse("x.toml", &text).unwrap();
+        let outcome = plan.run(&RunOptions::default());
         let report: serde_json::Value = serde_json::from_str(&RunReport::new(&plan, &[], &outcome).to_json()).unwrap();
-        (outcome.run.outputs[0].is_empty(), report["warnings"].as_array().unwrap().len())
+        (outcome.outputs[0].is_empty(), report["warnings"].as_array().unwrap().len())
     };
     assert_eq!(outcome("15s", "load m1 rate=2/s for=5s &", "contains = '10 succeeded'"), (true, 0));
     assert_eq!(outcome("15s", "load m1 rate=2/s &", "contains = 'succeeded'"), (false, 0));

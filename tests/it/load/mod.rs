@@ -8,7 +8,7 @@ mod traces;
 mod traffic;
 
 use swarmlab::Lab;
-use swarmlab::swarm::world::load::RequestStats;
+use swarmlab::internals::swarm::world::load::RequestStats;
 
 /// One manager with four cores, and a service `web` on port 80 whose image has these keys.
 fn serving(keys: &str, flags: &str) -> Lab {

@@ -166,10 +166,13 @@ const SCENARIO: &str = "format = 1\nname = 's'\nduration = '30s'\ncluster.manage
 
 #[test]
 fn a_recording_replays_a_load_exactly() {
-    let original =
-        swarmlab::scenario::Plan::parse("s.toml", SCENARIO).unwrap().run(&Default::default()).session.clone();
-    let recording = swarmlab::session::Recording::parse(&original.recording().to_text()).unwrap();
-    let replayed = swarmlab::session::Session::replay(&recording).unwrap().session;
+    let original = swarmlab::internals::scenario::Scenario::parse("s.toml", SCENARIO)
+        .unwrap()
+        .run(&Default::default())
+        .session
+        .clone();
+    let recording = swarmlab::internals::session::Recording::parse(&original.recording().to_text()).unwrap();
+    let replayed = swarmlab::internals::session::Session::replay(&recording).unwrap().session;
     assert!(original.world().requests().latency(500).unwrap().as_millis() > 90);
     assert_eq!(format!("{:?}", replayed.world().requests()), format!("{:?}", original.world().requests()));
 }

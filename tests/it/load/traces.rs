@@ -3,7 +3,7 @@
 use super::{load, run};
 use crate::support::sample;
 use swarmlab::Lab;
-use swarmlab::swarm::world::World;
+use swarmlab::internals::swarm::world::World;
 
 const SETUP: &str = "docker network create -d overlay net
 docker service create -q --name api --network net --constraint node.role==worker httpd:2.4

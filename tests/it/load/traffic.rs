@@ -2,7 +2,7 @@
 
 use super::{assert_near, load, run, serving, totals};
 use swarmlab::Lab;
-use swarmlab::scenario::Plan;
+use swarmlab::internals::scenario::Scenario;
 
 /// The number of requests in each second of a load.
 fn counts(lab: &mut Lab, arguments: &str, seconds: usize) -> Vec<f64> {
@@ -79,7 +79,7 @@ fn invalid_values_are_reported_before_the_run() {
     let commands = keys.split_whitespace().map(|key| step(&format!("image app {}", key.replace('\'', ""))));
     for part in loads.chain(tables).chain(commands) {
         let text = format!("duration = '1m'\ncluster.managers = 1\n{part}\n");
-        let error = Plan::parse("bad.toml", &text).map(drop).expect_err(&part).to_string();
+        let error = Scenario::parse("bad.toml", &text).map(drop).expect_err(&part).to_string();
         assert!(error.contains("bad.toml:5:"), "{part}: {error}");
     }
     let error = Lab::new(1, 0).run("load m1 rate=0..4000000000/s for=1h arrivals=poisson").unwrap_err();

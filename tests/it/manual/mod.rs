@@ -64,31 +64,22 @@ fn the_readme_and_the_program_list_the_same_pages_in_the_same_groups() {
 
 #[test]
 #[ignore = "slow"]
-fn the_page_names_of_earlier_releases_and_of_the_subcommands_find_their_text() {
+fn the_names_of_pages_and_of_subcommands_find_their_text() {
     let sandbox = Sandbox::empty("page-names");
     for (name, word) in [
         ("architecture", "Fingerprint"),
-        ("autoscaling", "autoscale"),
-        ("chance", "shuffled"),
         ("containers", "health check"),
-        ("drill-ci", "SARIF"),
-        ("experiments", "--vary"),
         ("grading", "--roster"),
         ("incidents", "diagnose"),
         ("install", "cargo install"),
-        ("library", "Lab::"),
         ("model/cli", "docker"),
         ("model/control-plane", "scheduler"),
         ("model/networking", "VXLAN"),
         ("model/raft-and-security", "Raft"),
-        ("policies", "binpack"),
         ("proxies", "Traefik"),
-        ("randomness", "shuffled"),
         ("docs/recovery.md", "--force-new-cluster"),
         ("reference/grading", "--gradebook"),
-        ("traces", "shuffle"),
         ("why", "why"),
-        ("writing-lessons", "lesson.toml"),
         ("learn", "swarmlab learn"),
         ("grade", "swarmlab grade"),
         ("sweep", "swarmlab sweep"),

@@ -3,10 +3,10 @@
 //! Allocation and gossip rules also have unit tests in `swarm::allocator`, `swarm::network` and `swarm::networkdb`.
 
 use crate::support::cluster::TestCluster;
-use swarmlab::engine::Duration;
-use swarmlab::observe::reach::resolve;
-use swarmlab::swarm::object::Attachment;
-use swarmlab::swarm::world::{Host, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::observe::reach::resolve;
+use swarmlab::internals::swarm::object::Attachment;
+use swarmlab::internals::swarm::world::{Host, WorldConfig};
 
 fn host<'a>(lab: &'a TestCluster, name: &str) -> &'a Host {
     let world = lab.session.world();

@@ -2,8 +2,8 @@
 
 use crate::support::{cases, full_run, parse_scenario};
 use swarmlab::Lab;
-use swarmlab::engine::{Seed, Stream};
-use swarmlab::scenario::sweep::SeedResult;
+use swarmlab::internals::engine::{Seed, Stream};
+use swarmlab::internals::scenario::sweep::{Ending, Trial};
 
 /// TCP's longest backoff of two minutes, and two more for elections and registrations.
 const RECOVERY: &str = "4m";
@@ -106,8 +106,8 @@ fn total_loss_has_the_outcomes_of_a_cut() {
 #[test]
 fn a_worker_leaves_the_mesh_under_total_loss_and_takes_tasks_soon_after_a_repair() {
     for text in [include_str!("../../cases/links/isolated.toml"), include_str!("../../cases/links/repair.toml")] {
-        let result = SeedResult::of(&parse_scenario(text), 1);
-        assert!(result.faults.is_empty(), "{:?}", result.faults);
+        let result = Trial::run(&parse_scenario(text), 1);
+        assert!(result.ending == Ending::Held, "{result:?}");
     }
 }
 
@@ -160,6 +160,6 @@ cluster = { managers = 3, workers = 2, network.latency = "700ms" }
 step = [{ at = "0s", run = "docker service create -d --name web nginx" }]
 expect = [{ at = "9s", check = '"web" in services && nodes.all(n, n.status == "ready")' }]
 "#;
-    let result = SeedResult::of(&parse_scenario(scenario), 1);
-    assert!(result.faults.is_empty(), "{:?}", result.faults);
+    let result = Trial::run(&parse_scenario(scenario), 1);
+    assert!(result.ending == Ending::Held, "{result:?}");
 }

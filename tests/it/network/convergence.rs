@@ -1,15 +1,15 @@
 //! The packet-level gossip models converge after events that interrupt a node's announcements.
 
 use crate::support::parse_scenario;
-use swarmlab::scenario::sweep::SeedResult;
+use swarmlab::internals::scenario::sweep::{Ending, Trial};
 
 /// Every run checks the convergence invariant after two quiet minutes.
 fn assert_converges(scenario: &str) {
     for mode in ["news", "packets"] {
         let scenario = parse_scenario(&scenario.replace(r#"gossip = "news""#, &format!("gossip = {mode:?}")));
         for seed in 1..=4 {
-            let result = SeedResult::of(&scenario, seed);
-            assert!(result.faults.is_empty(), "{mode}, seed {seed}: {:?}", result.faults);
+            let result = Trial::run(&scenario, seed);
+            assert!(result.ending == Ending::Held, "{mode}, seed {seed}: {result:?}");
         }
     }
 }

@@ -5,7 +5,7 @@
 
 use crate::support::TIMECHECK;
 use crate::support::cluster::TestCluster;
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 
 fn seconds(seconds: i64) -> Duration {
     Duration::from_secs(seconds)

@@ -11,16 +11,16 @@ use crate::support::cluster::TestCluster;
 use crate::support::snapshot_settings;
 use std::fmt::Write;
 use std::net::Ipv4Addr;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::net::HostId;
-use swarmlab::observe::reach::resolve;
-use swarmlab::swarm::network::gossip::plane::Fidelity;
-use swarmlab::swarm::network::path::RequestSource;
-use swarmlab::swarm::network::record::Endpoint;
-use swarmlab::swarm::object::{NodeState, TaskState};
-use swarmlab::swarm::world::event::ClientId;
-use swarmlab::swarm::world::load::{Load, LoadParameters};
-use swarmlab::swarm::world::{Fault, World, WorldConfig};
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::observe::reach::resolve;
+use swarmlab::internals::swarm::network::gossip::plane::Fidelity;
+use swarmlab::internals::swarm::network::path::RequestSource;
+use swarmlab::internals::swarm::network::record::Endpoint;
+use swarmlab::internals::swarm::object::{NodeState, TaskState};
+use swarmlab::internals::swarm::world::event::ClientId;
+use swarmlab::internals::swarm::world::load::{Load, LoadParameters};
+use swarmlab::internals::swarm::world::{Fault, World, WorldConfig};
 
 const PROBES: [&str; 4] = ["MESH", "MESHF", "VIP", "VIPF"];
 

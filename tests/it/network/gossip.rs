@@ -3,11 +3,11 @@
 use crate::support::cases;
 use std::collections::BTreeSet;
 use swarmlab::Lab;
-use swarmlab::engine::Seed;
-use swarmlab::swarm::network::balancer::Balancer;
-use swarmlab::swarm::network::record::Endpoint;
-use swarmlab::swarm::network::view::NetworkView;
-use swarmlab::swarm::world::Host;
+use swarmlab::internals::engine::Seed;
+use swarmlab::internals::swarm::network::record::Endpoint;
+use swarmlab::internals::swarm::network::view::NetworkView;
+use swarmlab::internals::swarm::networkdb::balancer::Balancer;
+use swarmlab::internals::swarm::world::Host;
 
 const SMALL: usize = 9;
 const LARGE: usize = 19;

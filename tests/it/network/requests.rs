@@ -4,11 +4,11 @@
 //! Source: networking.md §4.3, §5, §7, §8.
 
 use crate::support::cluster::TestCluster;
-use swarmlab::engine::Duration;
-use swarmlab::swarm::network::connection::Outcome;
-use swarmlab::swarm::network::path::RequestSource;
-use swarmlab::swarm::world::event::ClientId;
-use swarmlab::swarm::world::{ClientEvent, RequestOrigin, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::swarm::network::connection::Outcome;
+use swarmlab::internals::swarm::network::path::RequestSource;
+use swarmlab::internals::swarm::world::event::ClientId;
+use swarmlab::internals::swarm::world::{ClientEvent, RequestOrigin, WorldConfig};
 
 fn seconds(seconds: i64) -> Duration {
     Duration::from_secs(seconds)
@@ -322,7 +322,7 @@ fn an_idle_connection_expires_after_15_minutes() {
         let to = (world.host(world.host_named(entry).expect("the host exists")).addr, 8080);
         let client = ClientId(900);
         let mut last = world.ask(RequestSource::Outside, to, None, RequestOrigin::Client(client));
-        let next_outcome = |world: &mut swarmlab::swarm::world::World| loop {
+        let next_outcome = |world: &mut swarmlab::internals::swarm::world::World| loop {
             let next = world.now() + seconds(2_000);
             world.run_until(next);
             if let Some((ClientEvent::Heard { outcome, .. }, _)) = world.take_client_events().pop() {

@@ -6,7 +6,7 @@
 use crate::support::cluster::TestCluster;
 use crate::support::snapshot_settings;
 use std::fmt::Write;
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 
 /// The task that served each request, from the parentheses in the output of `open`.
 fn responders(printed: &str) -> Vec<String> {
@@ -213,6 +213,6 @@ fn each_fault_affects_only_its_own_traffic() {
     // A killed daemon leaves its kernel rules in place, but its DNS server stops.
     lab.control(&format!("kill {client_host} daemon"));
     assert_eq!(successes(&lab.control(&format!("open http://{client_host}:8010/ --times 2")).stdout), [true; 2]);
-    let lookup = swarmlab::observe::reach::resolve(lab.session.world(), "cli.1", "cli");
+    let lookup = swarmlab::internals::observe::reach::resolve(lab.session.world(), "cli.1", "cli");
     assert_eq!(lookup.as_deref(), Ok("SERVFAIL"));
 }

@@ -3,13 +3,13 @@
 use super::output::CapturedOutput;
 use super::player::RecordedSession;
 use std::collections::BTreeMap;
-use swarmlab::docker::ApiCall;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::daemon::image::{Catalogue, Hosts, ImageBehaviour, ImageExit};
-use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{HostSpec, WorldConfig};
+use swarmlab::internals::docker::ApiCall;
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::{Session, Stop, TerminalId};
+use swarmlab::internals::swarm::daemon::image::{Catalogue, Hosts, ImageBehaviour, ImageExit};
+use swarmlab::internals::swarm::object::Role;
+use swarmlab::internals::swarm::world::{HostSpec, WorldConfig};
 
 /// The memory of the recording machine, in bytes.
 const MEMORY: i64 = 25_276_502_016;

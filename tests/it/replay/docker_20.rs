@@ -20,7 +20,7 @@ pub struct RecordingPair {
     pub newer: &'static str,
 }
 
-const FIVE_STANDALONE: &[(&str, u8, Option<swarmlab::swarm::object::Role>)] = &[
+const FIVE_STANDALONE: &[(&str, u8, Option<swarmlab::internals::swarm::object::Role>)] = &[
     (FIVE_HOSTS[0].0, FIVE_HOSTS[0].1, None),
     (FIVE_HOSTS[1].0, FIVE_HOSTS[1].1, None),
     (FIVE_HOSTS[2].0, FIVE_HOSTS[2].1, None),
@@ -28,7 +28,7 @@ const FIVE_STANDALONE: &[(&str, u8, Option<swarmlab::swarm::object::Role>)] = &[
     (FIVE_HOSTS[4].0, FIVE_HOSTS[4].1, None),
 ];
 
-const FIVE_IN_SWARM: &[(&str, u8, Option<swarmlab::swarm::object::Role>)] = &[
+const FIVE_IN_SWARM: &[(&str, u8, Option<swarmlab::internals::swarm::object::Role>)] = &[
     (FIVE_HOSTS[0].0, FIVE_HOSTS[0].1, MANAGER),
     (FIVE_HOSTS[1].0, FIVE_HOSTS[1].1, MANAGER),
     (FIVE_HOSTS[2].0, FIVE_HOSTS[2].1, MANAGER),

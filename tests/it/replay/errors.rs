@@ -11,9 +11,9 @@ use regex::Regex;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::LazyLock;
-use swarmlab::engine::Duration;
-use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::{HostSpec, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::swarm::object::Role;
+use swarmlab::internals::swarm::world::{HostSpec, WorldConfig};
 
 const NEWER: &str = include_str!("../../recordings/docker-29/ERRORS.md");
 const OLDER: &str = include_str!("../../recordings/docker/ERRORS.md");

@@ -24,7 +24,7 @@ mod version_changes;
 use known_differences::KnownDifferences;
 use player::RecordedSession;
 use std::fmt::Write as _;
-use swarmlab::swarm::object::Role;
+use swarmlab::internals::swarm::object::Role;
 
 const MANAGER: Option<Role> = Some(Role::Manager);
 const WORKER: Option<Role> = Some(Role::Worker);

@@ -8,7 +8,7 @@ use super::polling::Poller;
 use super::recording::{Item, Purpose, Row, start_time};
 use super::tally::{Measurement, Tally, Verdict};
 use std::sync::Arc;
-use swarmlab::swarm::object::Role;
+use swarmlab::internals::swarm::object::Role;
 
 /// Daemon startup time in milliseconds, if the recording does not give one.
 const DEFAULT_STARTUP: i64 = 11_500;

@@ -8,8 +8,8 @@ use super::player::RecordedSession;
 use super::recording::{Row, rows};
 use crate::support::cluster::{LineResult, TestCluster};
 use crate::support::sample;
-use swarmlab::engine::Duration;
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::swarm::world::WorldConfig;
 
 /// How many seeds may be tried to reproduce a recorded election.
 const SEEDS: u64 = 20;

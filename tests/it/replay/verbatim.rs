@@ -10,8 +10,8 @@ use crate::support::snapshot_settings;
 use regex::Regex;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
-use swarmlab::swarm::object::{Availability, Role};
-use swarmlab::swarm::world::{HostSpec, WorldConfig};
+use swarmlab::internals::swarm::object::{Availability, Role};
+use swarmlab::internals::swarm::world::{HostSpec, WorldConfig};
 
 const EXAMPLES: &str = include_str!("../../verbatim.txt");
 

@@ -3,12 +3,12 @@
 use crate::support::sandbox::Sandbox;
 use crate::support::{full_run, root};
 use serde_json::Value;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::scenario::run::Options;
-use swarmlab::scenario::shrink::shrink;
-use swarmlab::scenario::sweep::{Ending, Trial};
-use swarmlab::scenario::{Plan, Scenario};
-use swarmlab::swarm::world::DaemonState;
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::scenario::shrink::shrink;
+use swarmlab::internals::scenario::sweep::{Ending, Trial};
+use swarmlab::internals::swarm::world::DaemonState;
 
 /// The containers ignore SIGTERM, so a daemon takes ten seconds to stop.
 fn file(chaos: &str) -> String {
@@ -29,17 +29,17 @@ until = '70s'
     )
 }
 
-fn parse(text: &str) -> Plan {
-    Plan::parse("test.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()))
+fn parse(text: &str) -> Scenario {
+    Scenario::parse("test.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()))
 }
 
-fn aimed_case(name: &str) -> Plan {
+fn aimed_case(name: &str) -> Scenario {
     let text = std::fs::read_to_string(root().join(format!("tests/cases/rare/{name}.toml"))).unwrap();
     parse(&text.replace("[chaos]", "[chaos]\ntiming = 'events'"))
 }
 
-fn seeded(seed: u64) -> Options {
-    Options { seed: Some(seed), ..Options::default() }
+fn seeded(seed: u64) -> RunOptions {
+    RunOptions { seed: Some(seed), ..RunOptions::default() }
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn a_run_equals_its_schedule_as_ordinary_steps() {
         let mut explicit = plan.clone();
         explicit.steps = plan.schedule(seed);
         explicit.chaos = None;
-        let aimed = plan.run(&Options { trace: false, ..seeded(seed) });
+        let aimed = plan.run(&RunOptions { trace: false, ..seeded(seed) });
         assert_eq!(aimed.session.fingerprint(), explicit.run(&seeded(seed)).session.fingerprint());
     }
 }
@@ -171,10 +171,9 @@ fn merged_shards_report_the_same_moments_as_the_whole_sweep() {
 }
 
 #[test]
-fn timing_is_validated_and_never_dropped() {
+fn timing_is_validated() {
     let text = file("");
-    assert!(Scenario::parse("test.toml", &text).is_err(), "a Scenario has no field for it");
-    let errors = Plan::parse("test.toml", &text.replace("'events'", "'aimed'")).unwrap_err().render();
+    let errors = Scenario::parse("test.toml", &text.replace("'events'", "'aimed'")).unwrap_err().render();
     assert!(errors.contains("test.toml:10") && errors.contains("\"events\""), "{errors}");
     let uniform = parse(&text.replace("'events'", "'uniform'"));
     assert_eq!(uniform.faults(1), parse(&text.replace("timing = 'events'", "")).faults(1));

@@ -5,8 +5,8 @@ mod lab;
 mod plans;
 
 use crate::support::run_failures;
-use swarmlab::scenario::run::Options;
-use swarmlab::scenario::{ExpectationOutcome, Plan};
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::scenario::{ExpectationOutcome, Scenario};
 use swarmlab::{Lab, LabError};
 
 /// A file with one manager and two workers, and `rest` from line 5.
@@ -14,8 +14,8 @@ fn file(rest: &str) -> String {
     format!("format = 1\nname = 'test'\nduration = '1m'\ncluster = {{ managers = 1, workers = 2 }}\n{rest}")
 }
 
-fn plan(rest: &str) -> Plan {
-    Plan::parse("test.toml", &file(rest)).unwrap_or_else(|errors| panic!("{}", errors.render()))
+fn plan(rest: &str) -> Scenario {
+    Scenario::parse("test.toml", &file(rest)).unwrap_or_else(|errors| panic!("{}", errors.render()))
 }
 
 #[test]
@@ -37,7 +37,7 @@ expect = [
     { always = 'requests.failed < 6' },
 ]"#,
     );
-    let run = plan.run(&Options::default());
+    let run = plan.run(&RunOptions::default());
     let (passed, rest) = run.judgements.split_at(4);
     assert!(passed.iter().all(|outcome| *outcome == ExpectationOutcome::Held), "{:#?}", run_failures(&plan, &run));
     let [ExpectationOutcome::Unknown { .. }, ExpectationOutcome::Unknown { .. }, ExpectationOutcome::Failed { at, .. }] =

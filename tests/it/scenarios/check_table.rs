@@ -3,8 +3,8 @@
 use crate::support::root;
 use crate::support::sandbox::Sandbox;
 use serde_json::{Value, json};
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::sweep::{Trial, digest};
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::sweep::{Trial, digest};
 
 fn cases(name: &str) -> Sandbox {
     let sandbox = Sandbox::empty(&format!("check-table-{name}"));
@@ -136,7 +136,7 @@ fn a_journal_is_resumed_only_with_the_evidence_of_a_new_run() {
     let complete = shard["merge"]["trials"][0].clone();
     let mut without_margins = complete.clone();
     without_margins[5]["margins"].take();
-    let plan = Plan::parse("never-replaced.toml", &sandbox.read("never-replaced.toml")).unwrap();
+    let plan = Scenario::parse("never-replaced.toml", &sandbox.read("never-replaced.toml")).unwrap();
     let without_control = Trial::run(&plan, 1).encode();
     for (trial, is_resumed) in [(complete, true), (without_margins, false), (without_control, false)] {
         let entry = format!("{} {trial}", shard["digest"].as_str().unwrap());

@@ -5,10 +5,10 @@
 use crate::support::{bundled_scenarios, cases, fingerprint, parse_scenario, root, run_program, sample};
 use proptest::prelude::*;
 use std::sync::Arc;
-use swarmlab::engine::{Checkpoints, QueueKind, Replay, Seed, Time};
-use swarmlab::scenario::run::{Options, run};
-use swarmlab::scenario::{Plan, Scenario};
-use swarmlab::session::{Session, Stop};
+use swarmlab::internals::engine::{Checkpoints, QueueKind, Replay, Seed, Time};
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::{Session, Stop};
 
 /// A scenario that uses every source of randomness: loss, jitter, ties, pulls, crashes and elections.
 const STORM: &str = r#"
@@ -64,7 +64,7 @@ at = "3m"
 check = "raft.quorum"
 "#;
 
-fn scenarios() -> Vec<(String, Plan)> {
+fn scenarios() -> Vec<(String, Scenario)> {
     let shipped = sample(bundled_scenarios(), 30).map(|(path, scenario)| (path.display().to_string(), scenario));
     shipped.chain([(storm_file(), parse_scenario(STORM).into())]).collect()
 }
@@ -78,7 +78,7 @@ fn storm_file() -> String {
     path.display().to_string()
 }
 
-fn fingerprint_of(scenario: &Plan, options: &Options) -> String {
+fn fingerprint_of(scenario: &Scenario, options: &RunOptions) -> String {
     let run = scenario.run(options);
     assert_eq!(run.broken, None, "{}", scenario.name);
     fingerprint(run.session.world())
@@ -94,10 +94,10 @@ struct Stepper {
 }
 
 impl Stepper {
-    fn new(scenario: &Plan, options: &Options) -> Self {
+    fn new(scenario: &Scenario, options: &RunOptions) -> Self {
         // A run's own configuration also has the image keys that only a plan holds.
         let mut empty = scenario.clone();
-        empty.duration = swarmlab::engine::Duration::ZERO;
+        empty.duration = swarmlab::internals::engine::Duration::ZERO;
         let config = empty.run(options).session.recording().start;
         let mut session = Session::new(&config);
         session.keep_trace(options.trace);
@@ -107,7 +107,8 @@ impl Stepper {
         // Chaos faults are scheduled as ordinary steps.
         let mut steps = scenario.schedule(config.seed.0);
         steps.rotate_right(scenario.setup.len());
-        let scenario = Scenario { steps, ..Scenario::clone(scenario) };
+        let mut scenario = scenario.clone();
+        scenario.steps = steps;
         let mut order: Vec<usize> = (0..scenario.steps.len()).collect();
         order.sort_by_key(|&step| scenario.steps[step].at);
         Self { session, scenario: Arc::new(scenario), order: order.into(), next: 0 }
@@ -167,21 +168,21 @@ impl Replay for Stepper {
 #[ignore = "slow"]
 fn the_queue_trace_and_checks_do_not_change_a_run() {
     for (name, scenario) in scenarios() {
-        let first = fingerprint_of(&scenario, &Options::default());
-        assert_eq!(fingerprint_of(&scenario, &Options::default()), first, "{name} a second time");
-        let heap = Options { queue: QueueKind::Heap, ..Options::default() };
-        let wheel = Options { queue: QueueKind::Wheel, ..Options::default() };
+        let first = fingerprint_of(&scenario, &RunOptions::default());
+        assert_eq!(fingerprint_of(&scenario, &RunOptions::default()), first, "{name} a second time");
+        let heap = RunOptions { queue: QueueKind::Heap, ..RunOptions::default() };
+        let wheel = RunOptions { queue: QueueKind::Wheel, ..RunOptions::default() };
         assert_eq!(fingerprint_of(&scenario, &heap), first, "{name} with the heap");
         assert_eq!(fingerprint_of(&scenario, &wheel), first, "{name} with the wheel");
-        let silent = Options { trace: false, ..Options::default() };
+        let silent = RunOptions { trace: false, ..RunOptions::default() };
         assert_eq!(fingerprint_of(&scenario, &silent), first, "{name} without a trace");
-        let narrow = Options { trace_window: 16, ..Options::default() };
+        let narrow = RunOptions { trace_window: 16, ..RunOptions::default() };
         assert_eq!(fingerprint_of(&scenario, &narrow), first, "{name} with a narrow trace");
         let mut bare = scenario.clone();
         bare.expectations.clear();
         bare.outputs.clear();
         bare.values.clear();
-        assert_eq!(fingerprint_of(&bare, &Options::default()), first, "{name} without checks");
+        assert_eq!(fingerprint_of(&bare, &RunOptions::default()), first, "{name} without checks");
     }
 }
 
@@ -189,8 +190,8 @@ fn the_queue_trace_and_checks_do_not_change_a_run() {
 #[ignore = "slow"]
 fn different_seeds_give_different_runs() {
     for (name, scenario) in scenarios() {
-        let options = Options { seed: Some(scenario.seed + 1), ..Options::default() };
-        assert_ne!(fingerprint_of(&scenario, &options), fingerprint_of(&scenario, &Options::default()), "{name}");
+        let options = RunOptions { seed: Some(scenario.seed + 1), ..RunOptions::default() };
+        assert_ne!(fingerprint_of(&scenario, &options), fingerprint_of(&scenario, &RunOptions::default()), "{name}");
     }
 }
 
@@ -199,10 +200,10 @@ fn different_seeds_give_different_runs() {
 #[allow(clippy::disallowed_methods, reason = "what is tested is that threads change nothing")]
 fn parallel_runs_are_identical() {
     for (name, scenario) in scenarios() {
-        let alone = fingerprint_of(&scenario, &Options::default());
+        let alone = fingerprint_of(&scenario, &RunOptions::default());
         let together: Vec<String> = std::thread::scope(|scope| {
             let threads: Vec<_> =
-                (0..4).map(|_| scope.spawn(|| fingerprint_of(&scenario, &Options::default()))).collect();
+                (0..4).map(|_| scope.spawn(|| fingerprint_of(&scenario, &RunOptions::default()))).collect();
             threads.into_iter().map(|thread| thread.join().expect("no panic")).collect()
         });
         assert_eq!(together, vec![alone; 4], "{name}");
@@ -213,7 +214,7 @@ fn parallel_runs_are_identical() {
 #[ignore = "slow"]
 fn runs_in_separate_processes_are_identical() {
     for (path, scenario) in scenarios() {
-        let in_process = fingerprint_of(&scenario, &Options::default());
+        let in_process = fingerprint_of(&scenario, &RunOptions::default());
         let child = run_program(&["run", &path]);
         assert_eq!(child.stdout.lines().last(), Some(format!("fingerprint {in_process}").as_str()), "{path}");
         let again = run_program(&["run", &path]);
@@ -227,8 +228,8 @@ fn seeking_through_checkpoints_reproduces_the_run() {
     // Repeated steps have no fixed times. `sweep` tests their replay.
     let fixed = |scenario: &Scenario| scenario.steps.iter().all(|step| step.repeat.is_none());
     for (name, scenario) in scenarios().into_iter().filter(|(_, scenario)| fixed(scenario)) {
-        let reference = fingerprint_of(&scenario, &Options::default());
-        let mut stepper = Stepper::new(&scenario, &Options::default());
+        let reference = fingerprint_of(&scenario, &RunOptions::default());
+        let mut stepper = Stepper::new(&scenario, &RunOptions::default());
         let mut checkpoints = Checkpoints::new(64 << 20, 500);
         let mut states = vec![stepper.state()];
         checkpoints.offer(&stepper);
@@ -358,10 +359,10 @@ proptest! {
     #[ignore = "slow"]
     fn random_scenarios_are_deterministic(text in chaos(), at in 0.0f64..1.0) {
         let scenario = parse_scenario(&text);
-        let first = run(&scenario, &Options::default());
+        let first = scenario.run(&RunOptions::default());
         prop_assert_eq!(&first.broken, &None);
         let reference = fingerprint(first.session.world());
-        let heap = Options { queue: QueueKind::Heap, trace: false, ..Options::default() };
+        let heap = RunOptions { queue: QueueKind::Heap, trace: false, ..RunOptions::default() };
         let mut stepper = Stepper::new(&scenario.into(), &heap);
         let middle = (first.session.world().env.kernel.handled() as f64 * at) as u64;
         while stepper.number() < middle && stepper.step() {}

@@ -6,9 +6,9 @@ use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng, SeedableRng};
 use serde_json::Value;
 use swarmlab::Lab;
-use swarmlab::observe::WorldView;
-use swarmlab::predicate::{Condition, Verdict, Watcher};
-use swarmlab::scenario::{Plan, run::Options};
+use swarmlab::internals::observe::WorldView;
+use swarmlab::internals::predicate::{Condition, Verdict, Watcher};
+use swarmlab::internals::scenario::{Scenario, run::RunOptions};
 
 const SERVICES: [&str; 3] = ["agent", "db", "web"];
 
@@ -72,8 +72,8 @@ fn compare_forms(seed: u64) -> Vec<Option<bool>> {
     let forms = equivalent_forms(&random_test(&mut rng, 1), &random_test(&mut rng, 1));
     let mut watchers: Vec<Watcher> = forms.iter().map(|form| Watcher::new(Condition::parse(form).unwrap())).collect();
     let mut leaderless = Vec::new();
-    let options = Options { seed: Some(seed), trace: false, ..Options::default() };
-    Plan::parse("equivalence", SCENARIO).unwrap().run_observed(&options, &mut |session| {
+    let options = RunOptions { seed: Some(seed), trace: false, ..RunOptions::default() };
+    Scenario::parse("equivalence", SCENARIO).unwrap().run_observed(&options, &mut |session| {
         let view = WorldView(session.world());
         let now = session.world().now();
         // The services are created in the first second.

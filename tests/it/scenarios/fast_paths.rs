@@ -1,19 +1,18 @@
 //! Typed arrivals, cached lists and predicted sleeps give the same results as the general code.
 
 use swarmlab::Lab;
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
-use swarmlab::session::Session;
-use swarmlab::swarm::api::{Filters, Request};
-use swarmlab::swarm::control::{self, View};
-use swarmlab::swarm::world::event::ControlRequest;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::Session;
+use swarmlab::internals::swarm::api::{Filters, Request};
+use swarmlab::internals::swarm::world::event::ControlRequest;
 
 /// The answer from the store of the first manager.
 fn read(session: &Session, request: Request) -> String {
     let world = session.world();
     let own = world.host_named("m1").unwrap();
-    let view = View { manager: world.host(own).manager.as_ref().unwrap(), own, env: &world.env };
-    format!("{:?}", control::read(&ControlRequest::Api(request), &view).unwrap().unwrap())
+    let answer = swarmlab::internals::read_store(world, own, &ControlRequest::Api(request));
+    format!("{:?}", answer.unwrap().unwrap())
 }
 
 fn filters(pairs: &[(&str, &str)]) -> Filters {
@@ -57,7 +56,7 @@ gpus = 2
 flags = [{flags}]
 "#
         );
-        let typed = Plan::parse("arrivals.toml", &source).unwrap().run(&Options::default()).run.session;
+        let typed = Scenario::parse("arrivals.toml", &source).unwrap().run(&RunOptions::default()).session;
         let parsed = Session::replay(&typed.recording()).unwrap().session;
         let services =
             |session: &Session| read(session, Request::ServiceList { filters: Filters::default(), status: true });
@@ -104,7 +103,7 @@ fn polled_lists_follow_changes_and_time_travel() {
         lab.run(line).unwrap();
         for _ in 0..12 {
             assert_lists_are_fresh(lab.session());
-            past.push(lab.session().clone());
+            past.push(Session::clone(lab.session()));
             lab.run("wait 1s").unwrap();
         }
     }

@@ -4,7 +4,7 @@ use crate::support::sandbox::Sandbox;
 use crate::support::{full_run, root};
 use serde_json::{Value, json};
 use swarmlab::Lab;
-use swarmlab::engine::Seed;
+use swarmlab::internals::engine::Seed;
 
 fn cases(name: &str) -> Sandbox {
     let sandbox = Sandbox::empty(&format!("gates-{name}"));
@@ -90,7 +90,7 @@ fn a_lab_doubts_a_short_wait_that_held_before_the_fault() {
 #[ignore = "slow"]
 fn every_result_names_its_version_and_its_model() {
     let sandbox = cases("versions");
-    let (version, model) = (env!("CARGO_PKG_VERSION"), swarmlab::session::MODEL);
+    let (version, model) = (env!("CARGO_PKG_VERSION"), swarmlab::internals::session::MODEL);
     let compare = "compare threshold.toml --policy swarm --policy binpack --seeds 1..1";
     for command in
         ["run hung.toml", "sweep hung.toml --seeds 1..1", compare, "drill limit.yml --only update --seeds 1..1"]

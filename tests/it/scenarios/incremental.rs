@@ -1,12 +1,12 @@
 //! Incremental conditions and the store's indexes agree with a full scan.
 
-use swarmlab::engine::Duration;
-use swarmlab::observe::{View, WorldView};
-use swarmlab::predicate::{Condition, Verdict, Watcher};
-use swarmlab::scenario::built_in_images;
-use swarmlab::session::Session;
-use swarmlab::swarm::object::TaskState;
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::observe::{View, WorldView};
+use swarmlab::internals::predicate::{Condition, Verdict, Watcher};
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::Session;
+use swarmlab::internals::swarm::object::TaskState;
+use swarmlab::internals::swarm::world::WorldConfig;
 
 /// Types each line on its host and observes every event of the next 25 seconds.
 fn play(lines: &[(&str, &str)], mut observe: impl FnMut(WorldView<'_>)) {

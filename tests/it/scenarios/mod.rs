@@ -13,6 +13,7 @@ mod last_screen;
 mod missed_releases;
 #[cfg(feature = "mutants")]
 mod mutants;
+mod plan;
 mod properties;
 mod run_output;
 mod settled_chaos;

@@ -4,20 +4,20 @@
 //! Follows docs/internals/architecture.md §8, rule 11.
 
 use crate::support::{root, run_failures, sample, scenario, snapshot_settings};
-use swarmlab::raft;
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::{Options, run};
-use swarmlab::scenario::shrink::shrink;
-use swarmlab::scenario::sweep::{Seeds, Trial};
-use swarmlab::swarm::orchestrator::Mutant::{ReaperForgets, Rebalances, UpdaterIgnoresFailures};
-use swarmlab::swarm::scheduler::Mutant::IgnoresDown;
-use swarmlab::swarm::world::Mutants;
+use swarmlab::internals::raft;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::scenario::shrink::shrink;
+use swarmlab::internals::scenario::sweep::{Seeds, Trial};
+use swarmlab::internals::swarm::orchestrator::Mutant::{ReaperForgets, Rebalances, UpdaterIgnoresFailures};
+use swarmlab::internals::swarm::scheduler::Mutant::IgnoresDown;
+use swarmlab::internals::swarm::world::Mutants;
 
 const SCENARIOS: [&str; 3] = ["kill-node.toml", "lose-quorum.toml", "update-rollback.toml"];
 
 fn failures_with(mutants: Mutants, file: &str, seed: Option<u64>) -> Vec<String> {
     let scenario = scenario(file);
-    run_failures(&scenario, &run(&scenario, &Options { seed, mutants, ..Options::default() }))
+    run_failures(&scenario, &scenario.run(&RunOptions { seed, mutants, ..RunOptions::default() }))
 }
 
 fn mutants() -> [(&'static str, Mutants); 5] {
@@ -102,15 +102,15 @@ fn a_sweep_finds_each_mutant_and_its_shrunk_scenario_still_detects_it() {
     let read = |name: &str| std::fs::read_to_string(root().join("tests/shrink").join(name)).unwrap();
     for case in sample(read("mutants.txt").lines().filter(|line| !line.starts_with('#')), 10) {
         let [name, file, seeds] = case.split_whitespace().collect::<Vec<_>>()[..] else { panic!("{case}") };
-        let (plan, mutants) = (Plan::parse(file, &read(file)).unwrap(), mutant_named(name));
-        let options = |seed, mutants| Options { seed: Some(seed), mutants, trace: false, ..Options::default() };
+        let (plan, mutants) = (Scenario::parse(file, &read(file)).unwrap(), mutant_named(name));
+        let options = |seed, mutants| RunOptions { seed: Some(seed), mutants, trace: false, ..RunOptions::default() };
         let fails =
-            |plan: &Plan, seed, mutants| Trial::of(plan, &plan.run(&options(seed, mutants))).ending.is_failure();
+            |plan: &Scenario, seed, mutants| Trial::of(plan, &plan.run(&options(seed, mutants))).ending.is_failure();
         let seed = Seeds::parse(seeds).unwrap().of_shard(None).into_iter().find(|seed| fails(&plan, *seed, mutants));
         let seed = seed.unwrap_or_else(|| panic!("no seed finds {name}"));
         let shrunk = shrink(&plan, &options(seed, mutants), &|| false).unwrap();
         println!("| {name} | {seed} | {} | {shrunk} | {} |", shrunk.check, shrunk.runs);
-        let small = Plan::parse(file, &shrunk.text).unwrap();
+        let small = Scenario::parse(file, &shrunk.text).unwrap();
         assert!(shrunk.after.steps < shrunk.before.steps && fails(&small, seed, mutants), "{}", shrunk.text);
         assert!(!fails(&plan, seed, Mutants::default()), "{case}: seed {seed} fails without the mutant");
         assert!(!fails(&small, seed, Mutants::default()), "fails without {name}:\n{}", shrunk.text);

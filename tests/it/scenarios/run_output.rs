@@ -1,10 +1,10 @@
 //! The event log of `swarmlab run`, and the verdicts of the bundled scenarios.
 
 use crate::support;
-use swarmlab::scenario::Scenario;
+use swarmlab::internals::scenario::Scenario;
 
-use swarmlab::report::{Report, story};
-use swarmlab::scenario::run::{Options, run};
+use swarmlab::internals::report::{Report, story};
+use swarmlab::internals::scenario::run::RunOptions;
 
 #[test]
 #[ignore = "slow"]
@@ -15,10 +15,10 @@ fn bundled_scenarios_pass_and_match_their_event_logs() {
     settings.set_omit_expression(true);
 
     for (path, scenario) in support::sample(support::bundled_scenarios(), 3) {
-        let result = scenario.run(&Options::default());
+        let result = scenario.run(&RunOptions::default());
         let report = Report::of(&scenario, &result);
         let name = path.file_stem().expect("a file").to_string_lossy().into_owned();
-        assert_eq!(report.outcome().exit_status(), 0, "{}", report.to_text());
+        assert_eq!(report.outcome(), swarmlab::internals::report::Outcome::Held, "{}", report.to_text());
         settings.bind(|| insta::assert_snapshot!(name, report.to_text()));
     }
 }
@@ -45,7 +45,7 @@ fn a_lost_task_is_logged_with_the_state_of_its_node_at_that_time() {
         ("docker node update --availability drain w1; kill w1", "node w1 is drained"),
         ("docker node rm --force w1", "node w1 was removed"),
     ] {
-        let log = story(&run(&scenario_with(fault), &Options::default()));
+        let log = story(&scenario_with(fault).run(&RunOptions::default()));
         let lost = log
             .iter()
             .filter(|line| line.text.starts_with("Shutdown requested") || line.text.starts_with("New (replacement)"));
@@ -59,7 +59,7 @@ fn a_lost_task_is_logged_with_the_state_of_its_node_at_that_time() {
 #[test]
 fn colour_adds_nothing_but_escape_codes() {
     let scenario = scenario_with("kill w1");
-    let result = run(&scenario, &Options::default());
+    let result = scenario.run(&RunOptions::default());
     let report = Report::of(&scenario, &result);
     let coloured = report.to_coloured_text(&result);
     assert!(coloured.contains("\x1b[1;31m  Node w1 is Down"), "{coloured}");

@@ -2,11 +2,11 @@
 
 use crate::support::sandbox::Sandbox;
 use crate::support::{full_run, root};
-use swarmlab::report::RunReport;
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
-use swarmlab::scenario::shrink::shrink;
-use swarmlab::scenario::sweep::{Ending, Trial};
+use swarmlab::internals::report::RunReport;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::scenario::shrink::shrink;
+use swarmlab::internals::scenario::sweep::{Ending, Trial};
 
 const TIMINGS: [&str; 2] = ["uniform", "events"];
 
@@ -86,15 +86,15 @@ expect = [{{ at = '4m', check = '{check}' }}]
     )
 }
 
-fn parse(text: &str) -> Plan {
-    Plan::parse("hit.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()))
+fn parse(text: &str) -> Scenario {
+    Scenario::parse("hit.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()))
 }
 
 /// Runs a scenario, and requires each of `parts` in its report.
 #[track_caller]
 fn assert_reports(text: &str, parts: &[&str]) -> String {
     let plan = parse(text);
-    let outcome = plan.run(&Options::default());
+    let outcome = plan.run(&RunOptions::default());
     let report = RunReport::new(&plan, &[], &outcome).to_text(false);
     for part in parts {
         assert!(report.contains(part), "no {part:?} in\n{report}");
@@ -213,7 +213,7 @@ fn at_most_counts_the_hosts_between_two_settled_states_under_both_timings() {
 #[ignore = "slow"]
 fn a_failure_that_needs_a_retried_step_shrinks() {
     let plan = parse(&scenario("kill", "m1", SCALE, r#"services["web"].live <= 2"#));
-    let shrunk = shrink(&plan, &Options::default(), &|| false).unwrap();
+    let shrunk = shrink(&plan, &RunOptions::default(), &|| false).unwrap();
     assert_eq!(shrunk.text.matches("web=3").count(), 1, "{}", shrunk.text);
     assert_eq!(Trial::run(&parse(&shrunk.text), 0).ending, Ending::Failed);
 }

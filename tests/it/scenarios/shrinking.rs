@@ -1,10 +1,10 @@
 //! `--shrink`: what it removes, and what it must keep for the failure to stay the same.
 
 use crate::support::sandbox::Sandbox;
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
-use swarmlab::scenario::shrink::{Shrunk, shrink};
-use swarmlab::scenario::sweep::{Ending, Trial};
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::scenario::shrink::{Shrunk, shrink};
+use swarmlab::internals::scenario::sweep::{Ending, Trial};
 
 const WEB: &str = "docker service create --name web --replicas 3 --detach nginx";
 
@@ -16,8 +16,8 @@ fn scenario(steps: &[(u32, &str)], rest: &str) -> String {
 
 /// Shrinks a scenario and checks that it still fails. Returns the result and its commands.
 fn shrunk(text: &str) -> (Shrunk, Vec<String>) {
-    let parse = |text: &str| Plan::parse("x.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()));
-    let shrunk = shrink(&parse(text), &Options::default(), &|| false).unwrap();
+    let parse = |text: &str| Scenario::parse("x.toml", text).unwrap_or_else(|errors| panic!("{}", errors.render()));
+    let shrunk = shrink(&parse(text), &RunOptions::default(), &|| false).unwrap();
     let plan = parse(&shrunk.text);
     assert!(plan.chaos.is_none() && Trial::run(&plan, plan.seed).ending == Ending::Failed, "{}", shrunk.text);
     (shrunk, plan.steps.iter().flat_map(|step| step.run.lines().map(str::to_owned)).collect())

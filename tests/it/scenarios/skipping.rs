@@ -4,14 +4,14 @@ mod differential;
 
 use crate::support::parse_scenario;
 use swarmlab::Lab;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::raft::MessageKind;
-use swarmlab::scenario::ExpectationOutcome;
-use swarmlab::scenario::run::{Options, run};
-use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::event::{Body, Event};
-use swarmlab::swarm::world::record::TraceEvent;
-use swarmlab::swarm::world::{World, WorldConfig};
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::raft::MessageKind;
+use swarmlab::internals::scenario::ExpectationOutcome;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::{Session, Timeline};
+use swarmlab::internals::swarm::world::event::{Body, Event};
+use swarmlab::internals::swarm::world::record::TraceEvent;
+use swarmlab::internals::swarm::world::{World, WorldConfig};
 
 /// The number of events that `lines` take.
 fn cost(lab: &mut Lab, lines: &str) -> u64 {
@@ -53,7 +53,7 @@ fn the_switch_brings_every_heartbeat_back() {
     lab.run("heartbeats skip; wait 1m").unwrap();
     assert!(cost(&mut lab, "wait 10m") < 10);
     assert!(lab.run("heartbeats none").is_err());
-    Session::replay(&lab.session().recording()).unwrap();
+    Session::replay(&Session::recording(lab.session())).unwrap();
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn conditions_on_time_are_noticed_without_events() {
         "format = 1\nname = \"idle\"\nduration = \"10m\"\n[cluster]\nmanagers = 3\n\
          [[expect]]\nfrom = \"0s\"\nuntil = \"10m\"\nalways = \"time < 300.0 || time > 301.0\"\n",
     );
-    assert_ne!(run(&scenario, &Options::default()).judgements, [ExpectationOutcome::Held]);
+    assert_ne!(scenario.run(&RunOptions::default()).judgements, [ExpectationOutcome::Held]);
 }
 
 /// The Raft heartbeats and responses in flight, as the Raft view shows them.
@@ -102,7 +102,7 @@ fn in_flight(world: &World) -> Vec<(Time, (u16, u16, MessageKind))> {
 
 fn idle_timeline(setting: &str, span: Duration) -> Timeline {
     let mut timeline = Timeline::new(Session::new(&WorldConfig::swarm(3, 3, 1)));
-    let terminal = timeline.open(swarmlab::net::HostId(0), None);
+    let terminal = timeline.open(swarmlab::internals::net::HostId(0), None);
     timeline.enter(terminal, setting).unwrap();
     timeline.run(Time::ZERO + span);
     timeline

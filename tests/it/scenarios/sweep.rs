@@ -4,11 +4,11 @@
 
 use crate::support::{ProcessOutput, parse_scenario, run_program, snapshot_settings};
 use std::path::{Path, PathBuf};
-use swarmlab::engine::{Duration, Fingerprint};
-use swarmlab::scenario::run::{Options, data_centre, run, typed};
-use swarmlab::scenario::sweep::SeedResult;
-use swarmlab::scenario::{Measured, Scenario};
-use swarmlab::session::{Recording, Session};
+use swarmlab::internals::engine::{Duration, Fingerprint};
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::scenario::sweep::{Ending, Trial};
+use swarmlab::internals::scenario::{Measured, Scenario};
+use swarmlab::internals::session::{Recording, Session};
 
 fn folder() -> PathBuf {
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("sweep");
@@ -157,8 +157,12 @@ fn a_run_reports_measurements_without_being_changed() {
     assert_eq!(took(2), took(0), "{json}");
     // Measurements do not affect the run.
     let scenario = parse_scenario(TINY);
-    let bare = Scenario { measures: Vec::new(), ..scenario.clone() };
-    let result = |scenario: &Scenario| SeedResult { measured: Vec::new(), ..SeedResult::of(scenario, 1) };
+    let mut bare = scenario.clone();
+    bare.measures.clear();
+    let result = |scenario: &Scenario| {
+        let trial = Trial::run(scenario, 1);
+        (trial.ending, trial.fingerprint)
+    };
     assert_eq!(result(&scenario), result(&bare));
 }
 
@@ -166,7 +170,7 @@ fn a_run_reports_measurements_without_being_changed() {
 #[test]
 fn a_repeated_step_measures_when_commands_hang_and_fail() {
     let scenario = crate::support::scenario("ask-the-survivor.toml");
-    let run = run(&scenario, &Options::default());
+    let run = scenario.run(&RunOptions::default());
     let took = |name: &str| {
         let number = scenario.measures.iter().position(|measure| measure.name == name).expect("the measure exists");
         run.measured[number].took().unwrap_or_else(|| panic!("{name}: {:?}", run.measured[number]))
@@ -180,7 +184,7 @@ fn a_repeated_step_measures_when_commands_hang_and_fail() {
     let recording = run.session.recording();
     assert_eq!(replay_fingerprint(&recording), run.session.fingerprint());
     let typed = |text: &str| text.matches("$ docker node ls").count();
-    let report = swarmlab::report::Report::of(&scenario, &run).to_text();
+    let report = swarmlab::internals::report::Report::of(&scenario, &run).to_text();
     assert!(recording.inputs.len() > 40 && typed(&report) < 12, "{}\n{report}", recording.inputs.len());
 }
 
@@ -190,8 +194,7 @@ fn jitter_delays_a_step_within_its_bound() {
     let scenario = crate::support::scenario("ask-the-survivor.toml");
     let mut delays: Vec<Duration> = Vec::new();
     for seed in 0..50 {
-        let options = Options { seed: Some(seed), ..Options::default() };
-        let steps = typed(&scenario, &data_centre(&scenario, &options));
+        let steps = scenario.schedule(seed);
         assert_eq!(steps[1].at, scenario.steps[1].at, "no jitter, no change");
         delays.push(steps[0].at - scenario.steps[0].at);
     }
@@ -208,27 +211,29 @@ fn replay_fingerprint(recording: &Recording) -> Fingerprint {
 #[test]
 fn chaos_has_its_own_random_stream_and_replays_as_steps() {
     let scenario = crate::support::scenario("chaos-3-managers.toml");
-    let quiet = Scenario { chaos: None, ..scenario.clone() };
+    let mut quiet = scenario.clone();
+    quiet.chaos = None;
     // The runs are identical until the first fault.
-    let options = Options { seed: Some(4), ..Options::default() };
-    let lines = typed(&scenario, &data_centre(&scenario, &options));
+    let options = RunOptions { seed: Some(4), ..RunOptions::default() };
+    let lines = scenario.schedule(4);
     let first =
         lines.iter().filter(|step| step.at > Duration::ZERO).map(|step| step.at).min().expect("at least one fault");
     let until = |scenario: &Scenario| {
-        let short =
-            Scenario { duration: first - Duration::from_millis(1), expectations: Vec::new(), ..scenario.clone() };
-        let short = Scenario { measures: Vec::new(), ..short };
-        run(&short, &options).session.fingerprint()
+        let mut short = scenario.clone();
+        short.duration = first - Duration::from_millis(1);
+        short.expectations.clear();
+        short.measures.clear();
+        short.run(&options).session.fingerprint()
     };
     assert_eq!(until(&scenario), until(&quiet));
     // The same faults, written as steps, give the same run.
-    let steps = Scenario { steps: lines, chaos: None, ..scenario.clone() };
-    let full_run = run(&scenario, &options);
-    assert_eq!(run(&steps, &options).session.fingerprint(), full_run.session.fingerprint());
+    let mut steps = quiet.clone();
+    steps.steps = lines;
+    let full_run = scenario.run(&options);
+    assert_eq!(steps.run(&options).session.fingerprint(), full_run.session.fingerprint());
     assert_eq!(replay_fingerprint(&full_run.session.recording()), full_run.session.fingerprint());
-    let other = Options { seed: Some(5), ..Options::default() };
-    assert_ne!(typed(&scenario, &data_centre(&scenario, &other)), steps.steps);
-    let event_log = swarmlab::report::Report::of(&scenario, &full_run).to_text();
+    assert_ne!(scenario.schedule(5), steps.steps);
+    let event_log = swarmlab::internals::report::Report::of(&scenario, &full_run).to_text();
     for line in steps.steps.iter().flat_map(|step| step.run.lines().map(|line| format!("{}$ {}", step.on, line.trim())))
     {
         assert!(event_log.contains(&line), "{line}\n{event_log}");
@@ -241,8 +246,8 @@ fn after_chaos_the_swarm_recovers() {
     for name in ["chaos-3-managers.toml", "chaos-4-managers.toml", "chaos-5-managers.toml"] {
         let scenario = crate::support::scenario(name);
         for seed in 1..=u64::from(crate::support::cases(if crate::support::full_run() { 20 } else { 2 })) {
-            let result = SeedResult::of(&scenario, seed);
-            assert!(result.faults.is_empty(), "{name}, seed {seed}: {:?}", result.faults);
+            let result = Trial::run(&scenario, seed);
+            assert!(result.ending == Ending::Held, "{name}, seed {seed}: {result:?}");
             assert!(result.measured.iter().skip(1).all(|measured| matches!(measured, Measured::Took { .. })));
         }
     }

@@ -1,9 +1,9 @@
 //! Warnings: every way in which part of a scenario can fail to happen is reported, and nothing else is.
 
 use serde_json::Value;
-use swarmlab::report::RunReport;
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
+use swarmlab::internals::report::RunReport;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
 
 /// Ten lines, so the line numbers of a test's own text start at 11.
 const HEAD: &str = r#"format = 1
@@ -20,8 +20,8 @@ run = "docker service create -d --name web -p 80:80 nginx"
 
 fn report(body: &str) -> Value {
     let plan =
-        Plan::parse("test.toml", &format!("{HEAD}{body}")).unwrap_or_else(|errors| panic!("{}", errors.render()));
-    serde_json::from_str(&RunReport::new(&plan, &[], &plan.run(&Options::default())).to_json()).unwrap()
+        Scenario::parse("test.toml", &format!("{HEAD}{body}")).unwrap_or_else(|errors| panic!("{}", errors.render()));
+    serde_json::from_str(&RunReport::new(&plan, &[], &plan.run(&RunOptions::default())).to_json()).unwrap()
 }
 
 /// Each warning as "KIND:LINE", followed by its count if that is not 1.
@@ -222,7 +222,7 @@ fn a_check_with_data_is_not_reported() {
 #[ignore = "slow"]
 fn shipped_scenarios_have_no_warnings() {
     for (path, plan) in crate::support::sample(crate::support::bundled_scenarios(), 4) {
-        let outcome = plan.run(&Options { trace: false, ..Options::default() });
+        let outcome = plan.run(&RunOptions { trace: false, ..RunOptions::default() });
         let summary = RunReport::new(&plan, &[], &outcome).summary;
         assert!(!summary.has_warnings(), "{}\n{}", path.display(), summary.to_quiet_text());
     }

@@ -5,7 +5,7 @@ use crate::support::terminal::Pty;
 use crate::support::{bundled_scenarios, root, snapshot_settings};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 
 /// The summary in the output of `run`.
 fn summary(report: &str) -> &str {

@@ -7,15 +7,15 @@ mod usage;
 mod view;
 
 use std::collections::BTreeMap;
-use swarmlab::engine::Duration;
-use swarmlab::net::HostId;
-use swarmlab::observe::{View, WorldView};
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
-use swarmlab::session::scheduling::{POLICIES, score_line};
-use swarmlab::session::shell::check_syntax;
-use swarmlab::session::{Recording, Session, Stop, TerminalId};
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::observe::{View, WorldView};
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::scheduling::{POLICIES, score_line};
+use swarmlab::internals::session::shell::check_syntax;
+use swarmlab::internals::session::{Recording, Session, Stop, TerminalId};
+use swarmlab::internals::swarm::world::WorldConfig;
 
 #[derive(Clone)]
 struct Cluster {
@@ -210,12 +210,12 @@ fn a_scenario_sets_a_score_and_a_rebalancer() {
             { at = "10s", run = "docker node update --label-add fast=yes w1" },
         ]
     "#;
-    let outcome = Plan::parse("scored.toml", file).unwrap().run(&Options::default());
+    let outcome = Scenario::parse("scored.toml", file).unwrap().run(&RunOptions::default());
     let tasks = WorldView(outcome.session.world()).tasks().unwrap();
     let mut found: Vec<_> = tasks.iter().map(|task| (&*task.node, &*task.state)).collect();
     found.sort_unstable();
     assert_eq!(found, [("w1", "running"), ("w1", "running"), ("w2", "shutdown"), ("w2", "shutdown")]);
     for (right, wrong) in [("node.name", "node.nam"), ("budget=2", "budget=2; kill w1")] {
-        assert!(Plan::parse("scored.toml", &file.replace(right, wrong)).is_err(), "{wrong}");
+        assert!(Scenario::parse("scored.toml", &file.replace(right, wrong)).is_err(), "{wrong}");
     }
 }

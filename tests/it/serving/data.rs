@@ -5,7 +5,7 @@ use super::stacks::pick;
 use crate::support::sandbox::Sandbox;
 use crate::support::{compiled, full_run};
 use swarmlab::Lab;
-use swarmlab::engine::{Seed, Stream};
+use swarmlab::internals::engine::{Seed, Stream};
 
 /// The image, its data folder and a health check.
 const STORES: [(&str, &str, &str); 5] = [

@@ -9,14 +9,14 @@ use crate::support::full_run;
 use crate::support::sandbox::Sandbox;
 use serde_json::Value;
 use std::collections::BTreeMap;
-use swarmlab::drill::{self, Drill, Experiment, Report};
-use swarmlab::engine::{Duration, Seed, Stream, Time};
-use swarmlab::i18n::Locale;
-use swarmlab::observe::WorldView;
-use swarmlab::predicate::{Condition, Verdict};
-use swarmlab::scenario::{Plan, run};
-use swarmlab::session::{Session, TerminalId};
-use swarmlab::swarm::world::DaemonState;
+use swarmlab::internals::drill::{self, Drill, Experiment, Report};
+use swarmlab::internals::engine::{Duration, Seed, Stream, Time};
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::observe::WorldView;
+use swarmlab::internals::predicate::{Condition, Verdict};
+use swarmlab::internals::scenario::{Scenario, run};
+use swarmlab::internals::session::{Session, TerminalId};
+use swarmlab::internals::swarm::world::DaemonState;
 
 /// The node at which clients enter. It is never disrupted.
 const ENTRY: &str = "w2";
@@ -206,9 +206,9 @@ impl Case<'_> {
     }
 
     fn run(&self, lines: &[&str], duration: Duration) -> Session {
-        let mut plan = Plan::parse("oracle", &self.scenario(lines, duration)).unwrap();
+        let mut plan = Scenario::parse("oracle", &self.scenario(lines, duration)).unwrap();
         plan.files = self.files().map(|(path, text)| (path.into(), text.into())).into();
-        plan.run(&run::Options { trace: false, ..Default::default() }).session.clone()
+        plan.run(&run::RunOptions { trace: false, ..Default::default() }).session.clone()
     }
 
     /// What `swarmlab run` prints.

@@ -1,6 +1,6 @@
 //! Generates stack files: an application alone, behind nginx or behind Traefik, sound or with one mistake.
 
-use swarmlab::engine::Stream;
+use swarmlab::internals::engine::Stream;
 
 /// The `Host` header of every request.
 pub const SITE: &str = "shop.example.org";

@@ -2,12 +2,12 @@
 
 use super::stacks::pick;
 use crate::support::full_run;
-use swarmlab::engine::{Duration, Seed};
-use swarmlab::observe::{Root, View, WorldView};
-use swarmlab::predicate::{Condition, Verdict, Watcher};
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
-use swarmlab::session::Session;
+use swarmlab::internals::engine::{Duration, Seed};
+use swarmlab::internals::observe::{Root, View, WorldView};
+use swarmlab::internals::predicate::{Condition, Verdict, Watcher};
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::Session;
 
 /// nginx's configuration, or another front.
 const FRONTS: [&str; 8] = [
@@ -73,8 +73,8 @@ fn under_traffic(seed: u64, front: &str, image: &str, flags: &str) -> Session {
         "format = 1\nname = 'watched'\nduration = '1s'\ncluster = {{ managers = 1, workers = 2 }}
          [images.'shop/deaf']\nlisten = [81]\n[images.'shop/app']\nlisten = [80]\n{image}"
     );
-    let plan = Plan::parse("watched.toml", &scenario).unwrap();
-    let mut session = plan.run(&Options { seed: Some(seed), ..Options::default() }).run.session;
+    let plan = Scenario::parse("watched.toml", &scenario).unwrap();
+    let mut session = plan.run(&RunOptions { seed: Some(seed), ..RunOptions::default() }).session;
     let labels = "-l traefik.enable=true -l 'traefik.http.routers.app.rule=PathPrefix(`/`)' \
                   -l traefik.http.services.app.loadbalancer.server.port=80";
     let setup = format!(

@@ -10,10 +10,10 @@ mod real;
 use crate::support::sandbox::Sandbox;
 use crate::support::{parse_scenario, root};
 use serde_json::Value;
-use swarmlab::engine::Duration;
-use swarmlab::net::HostId;
-use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::session::{Session, Stop, TerminalId};
+use swarmlab::internals::swarm::world::WorldConfig;
 
 /// Each script with its stdout and status.
 fn snippets() -> impl Iterator<Item = (String, (String, i32))> {

@@ -1,12 +1,12 @@
 //! The lab's own output: translated for display only, and matched in both the current and the released wording.
 
 use crate::support;
-use swarmlab::engine::Duration;
-use swarmlab::i18n::Locale;
-use swarmlab::net::HostId;
-use swarmlab::scenario::run::{Options, run};
-use swarmlab::session::{EnterOutcome, Session, TerminalId, Timeline};
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::{EnterOutcome, Session, TerminalId, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
 
 const TERMINAL: TerminalId = TerminalId(0);
 
@@ -36,7 +36,7 @@ fn enter(timeline: &mut Timeline, line: &str) -> String {
 #[test]
 fn a_scenario_that_matches_the_released_wording_keeps_its_verdict_and_fingerprint() {
     let scenario = support::parse_scenario(include_str!("wording-0.1.0.toml"));
-    let result = run(&scenario, &Options::default());
+    let result = scenario.run(&RunOptions::default());
     assert_eq!(support::run_failures(&scenario, &result), [""; 0]);
     assert!(result.measured[0].took().is_some());
     assert_eq!(support::fingerprint(result.session.world()), "2aa5dd77d7431c09");
@@ -50,7 +50,7 @@ fn an_output_check_fails_only_if_neither_wording_matches() {
     for pattern in [" 2 failed", " 2 not", " 0 failed", " 0 not"] {
         text += &format!("[[output]]\nstep = 1\nmatches = '{pattern}'\n");
     }
-    let result = run(&support::parse_scenario(&text), &Options::default());
+    let result = support::parse_scenario(&text).run(&RunOptions::default());
     assert_eq!(result.outputs.iter().map(Vec::is_empty).collect::<Vec<_>>(), [true, true, false, false]);
 }
 

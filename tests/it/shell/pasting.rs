@@ -4,9 +4,9 @@ use crate::support::sandbox::Sandbox;
 use crate::support::terminal::Pty;
 use crate::support::{root, scratch_folder};
 use std::path::Path;
-use swarmlab::engine::Duration;
-use swarmlab::net::HostId;
-use swarmlab::session::{Input, Recording, Session};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::session::{Input, Recording, Session};
 
 const UI: &[&str] = &["--record", "lab.rec"];
 const SHELL: &[&str] = &["shell", "--record", "lab.rec"];

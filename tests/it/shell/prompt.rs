@@ -9,7 +9,7 @@ use crate::support::terminal::Pty;
 use portable_pty::PtySize;
 use std::thread::sleep;
 use std::time::Duration;
-use swarmlab::session::{Recording, Session};
+use swarmlab::internals::session::{Recording, Session};
 
 #[test]
 #[cfg(unix)]

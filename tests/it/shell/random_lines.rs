@@ -10,13 +10,13 @@ use crate::support::{cases, root};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use std::sync::LazyLock;
-use swarmlab::docker::{complete, usage_error};
-use swarmlab::engine::Duration;
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::shell::{parse_script, verb};
-use swarmlab::session::{EnterOutcome, Session, Stop, TerminalId, Timeline};
-use swarmlab::shell::syntax::{Kind, List};
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::docker::{complete, usage_error};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::shell::{parse_script, verb};
+use swarmlab::internals::session::{EnterOutcome, Session, Stop, TerminalId, Timeline};
+use swarmlab::internals::shell::syntax::{Kind, List};
+use swarmlab::internals::swarm::world::WorldConfig;
 
 /// The wall-clock limit per line, generous enough for a debug build on a busy machine.
 const WALL_CLOCK_LIMIT: std::time::Duration = std::time::Duration::from_secs(60);

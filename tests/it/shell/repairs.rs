@@ -4,9 +4,9 @@ use crate::support::sandbox::Sandbox;
 use crate::support::{cases, root};
 use std::collections::BTreeSet;
 use swarmlab::Lab;
-use swarmlab::engine::{Duration, Seed};
-use swarmlab::net::HostId;
-use swarmlab::swarm::world::DaemonState;
+use swarmlab::internals::engine::{Duration, Seed};
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::swarm::world::DaemonState;
 
 /// The repairs in a list of faults.
 fn repairs(output: &str) -> BTreeSet<String> {

@@ -1,7 +1,7 @@
 //! Snapshots of shell sessions, for comparison with tests/recordings/docker-29 and cli.md.
 
 use crate::support::transcript::Transcript;
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 
 #[test]
 fn service_lifecycle() {

@@ -1,10 +1,10 @@
 //! A simulated cluster with a terminal on each host and a separate one for fault injection.
 
 use std::collections::BTreeMap;
-use swarmlab::engine::Duration;
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::{Session, Stop, TerminalId};
+use swarmlab::internals::swarm::world::WorldConfig;
 
 /// The result of a shell line.
 #[derive(Clone, Debug)]

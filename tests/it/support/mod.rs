@@ -12,9 +12,9 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::sync::{Arc, Mutex};
-use swarmlab::scenario::run::Run;
-use swarmlab::scenario::{Plan, Scenario};
-use swarmlab::swarm::world::World;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::Run;
+use swarmlab::internals::swarm::world::World;
 
 /// The image of the recorded sessions. Its process ignores SIGTERM, so stopping it takes the whole grace period.
 pub const TIMECHECK: &str = "diamol/ch12-timecheck:1.0";
@@ -44,7 +44,7 @@ pub fn scratch_folder(name: &str) -> PathBuf {
 }
 
 /// The bundled scenarios, sorted by path.
-pub fn bundled_scenarios() -> Vec<(PathBuf, Plan)> {
+pub fn bundled_scenarios() -> Vec<(PathBuf, Scenario)> {
     let mut paths: Vec<PathBuf> = std::fs::read_dir(root().join("scenarios"))
         .expect("scenarios/ exists")
         .map(|entry| entry.expect("readable").path())
@@ -57,14 +57,14 @@ pub fn bundled_scenarios() -> Vec<(PathBuf, Plan)> {
 
 /// Loads a bundled scenario by file name.
 pub fn scenario(name: &str) -> Scenario {
-    Scenario::clone(&scenario_at(&root().join("scenarios").join(name)))
+    scenario_at(&root().join("scenarios").join(name))
 }
 
-fn scenario_at(path: &Path) -> Plan {
+fn scenario_at(path: &Path) -> Scenario {
     let text = std::fs::read_to_string(path).expect("readable");
     let folder = path.parent().expect("a parent folder");
     let read_sibling = |name: &str| std::fs::read_to_string(folder.join(name)).map_err(|error| error.to_string());
-    let result = Plan::parse_with(&path.display().to_string(), &text, &[], &read_sibling);
+    let result = Scenario::parse_with(&path.display().to_string(), &text, &[], &read_sibling);
     let mut scenario = result.unwrap_or_else(|errors| panic!("{}", errors.render()));
     for local in scenario.files.values_mut() {
         *local = std::fs::read_to_string(folder.join(&*local)).expect("readable");
@@ -84,7 +84,7 @@ pub fn fingerprint(world: &World) -> String {
 
 /// Lists a run's failed and undecided expectations, output mismatches and invariant violations.
 pub fn run_failures(scenario: &Scenario, run: &Run) -> Vec<String> {
-    use swarmlab::scenario::ExpectationOutcome;
+    use swarmlab::internals::scenario::ExpectationOutcome;
     let unmet = scenario.expectations.iter().zip(&run.judgements).filter_map(|(expectation, outcome)| match outcome {
         ExpectationOutcome::Held => None,
         ExpectationOutcome::Failed { at, explanation } => {

@@ -1,8 +1,8 @@
 //! Seeded random keys, commands and mouse clicks for the terminal UI, shared by its fuzz test and its benchmark.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
-use swarmlab::engine::{Duration, Seed, Stream};
-use swarmlab::tui::{Lab, keymap};
+use swarmlab::internals::engine::{Duration, Seed, Stream};
+use swarmlab::internals::tui::{Lab, keymap};
 
 /// Keys that are not printable characters.
 pub const NAMED_KEYS: [&str; 21] = [

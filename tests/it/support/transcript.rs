@@ -3,10 +3,10 @@
 //! Each entry is `[start +duration rc=status] host$ command`, followed by the output. Lines of stderr start with `2> `.
 
 use super::snapshot_settings;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::{Session, Stop, TerminalId};
+use swarmlab::internals::swarm::world::WorldConfig;
 
 /// A session with one terminal, and the record of its commands.
 pub struct Transcript {

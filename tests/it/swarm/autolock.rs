@@ -1,8 +1,8 @@
 //! Unlock keys and certificate expiry (raft-and-security.md §11).
 
 use crate::support::cluster::TestCluster;
-use swarmlab::engine::Duration;
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::swarm::world::WorldConfig;
 
 const RESTART: &str = "kill h1 daemon; boot h1; wait 15s";
 

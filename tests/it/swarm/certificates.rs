@@ -5,16 +5,16 @@
 use crate::support::cluster::TestCluster;
 use crate::support::{parse_scenario, run_failures};
 use swarmlab::Lab;
-use swarmlab::observe::WorldView;
-use swarmlab::scenario::run::{Options, Run, run};
-use swarmlab::swarm::object::Role;
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::swarm::world::record::TraceEvent;
+use swarmlab::internals::observe::WorldView;
+use swarmlab::internals::scenario::run::{Run, RunOptions};
+use swarmlab::internals::swarm::object::Role;
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::swarm::world::record::TraceEvent;
 
 fn run_scenario(steps: &str) -> Run {
     let scenario =
         parse_scenario(&format!("format = 1\nname = \"security\"\nabout = \"A test.\"\nduration = \"5m\"\n{steps}"));
-    let run = run(&scenario, &Options::default());
+    let run = scenario.run(&RunOptions::default());
     assert_eq!(run.broken, None);
     assert_eq!(run_failures(&scenario, &run), [""; 0]);
     run

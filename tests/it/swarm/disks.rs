@@ -1,7 +1,8 @@
 //! Full, exhausted and slow disks.
 
 use swarmlab::Lab;
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::session::Session;
 
 const ON_W1: &str = "docker service create -d --name web --constraint node.hostname==w1 nginx";
 const RUNS: &str = r#"services["web"].running == 1"#;
@@ -91,7 +92,7 @@ fn a_repair_releases_the_containers_that_wait_for_the_disk() {
 fn a_manager_that_restarts_for_lack_of_space_never_counts_for_the_margin() {
     let mut lab = Lab::new(3, 0);
     lab.run(&format!("disk m1 exhausted; ! {WRITE}; on m2; wait 20s")).unwrap();
-    let mut untraced = lab.session().clone();
+    let mut untraced = Session::clone(lab.session());
     untraced.keep_trace(false);
     for _ in 0..40 {
         untraced.run(untraced.world().now() + Duration::from_millis(500), |_| true);

@@ -4,14 +4,14 @@
 //! Follows control-plane.md §4.6 (the start-up pass of a new leader) and §12 (8, 27).
 
 use std::collections::BTreeMap;
-use swarmlab::engine::{Duration, Seed, Time};
-use swarmlab::net::HostId;
-use swarmlab::observe::{View, WorldView};
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::{Session, Stop, TerminalId};
-use swarmlab::swarm::object::{Availability, TaskState};
-use swarmlab::swarm::store::State;
-use swarmlab::swarm::world::{World, WorldConfig};
+use swarmlab::internals::engine::{Duration, Seed, Time};
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::observe::{View, WorldView};
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::{Session, Stop, TerminalId};
+use swarmlab::internals::swarm::object::{Availability, TaskState};
+use swarmlab::internals::swarm::store::State;
+use swarmlab::internals::swarm::world::{World, WorldConfig};
 
 const REPLICAS: u32 = 6;
 

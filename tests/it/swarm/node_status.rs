@@ -2,10 +2,10 @@
 
 use crate::support::cluster::TestCluster;
 use std::collections::BTreeSet;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::observe::WorldView;
-use swarmlab::swarm::object::{Node, NodeState};
-use swarmlab::swarm::world::{World, WorldConfig};
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::observe::WorldView;
+use swarmlab::internals::swarm::object::{Node, NodeState};
+use swarmlab::internals::swarm::world::{World, WorldConfig};
 
 fn node<'a>(world: &'a World, name: &str) -> Option<&'a Node> {
     let (_, manager) = WorldView(world).leader()?;

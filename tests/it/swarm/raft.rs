@@ -8,8 +8,8 @@ mod role_changes;
 mod stale_members;
 
 use crate::support::cluster::TestCluster;
-use swarmlab::engine::Duration;
-use swarmlab::swarm::world::{HostSpec, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::swarm::world::{HostSpec, WorldConfig};
 
 /// The number of Raft members and of services in a manager's local store.
 fn store_counts(lab: &TestCluster, host: &str) -> (usize, usize) {

@@ -10,10 +10,10 @@ use crate::scenarios::determinism::chaos;
 use crate::support::cluster::TestCluster;
 use crate::support::{cases, parse_scenario};
 use proptest::prelude::*;
-use swarmlab::observe::{Task, View, WorldView};
-use swarmlab::scenario::run::{Options, run};
-use swarmlab::session::Session;
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::observe::{Task, View, WorldView};
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::Session;
+use swarmlab::internals::swarm::world::WorldConfig;
 
 const HOSTS: [&str; 5] = ["m1", "m2", "m3", "w1", "w2"];
 
@@ -96,7 +96,7 @@ proptest! {
         let text: String = text.replace("docker swarm leave --force", "hosts").replace("swarmlab/exits-at-once", "nginx:1.27");
         let text = text.replace("docker restart", "docker stop");
         let scenario = parse_scenario(&with_repairs(&text));
-        let run = run(&scenario, &Options { trace: false, ..Options::default() });
+        let run = scenario.run(&RunOptions { trace: false, ..RunOptions::default() });
         prop_assert_eq!(&run.broken, &None);
         let problems = recovery_problems(&run.session);
         prop_assert!(problems.is_empty(), "{}", problems.join("\n"));
@@ -120,7 +120,7 @@ fn delayed_votes_violate_no_invariant() {
     let mut lab = TestCluster::of(WorldConfig::swarm(0, 3, 3));
     let lines = "disk m3 slow=10m; docker service create --name a --detach nginx; kill m2";
     assert_eq!(lab.run("m1", lines).status, 0);
-    lab.pass(swarmlab::engine::Duration::from_hours(1));
+    lab.pass(swarmlab::internals::engine::Duration::from_hours(1));
     assert_eq!(lab.session.broken(), None);
 }
 

@@ -2,7 +2,7 @@
 
 use crate::support::sandbox::Sandbox;
 use swarmlab::Lab;
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 
 #[test]
 fn a_worker_registers_over_the_latencies_that_swarmkit_does() {

@@ -4,8 +4,8 @@
 
 use crate::support::TIMECHECK;
 use crate::support::cluster::{TestCluster, cells};
-use swarmlab::engine::Duration;
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::swarm::world::WorldConfig;
 
 fn lines(text: &str) -> Vec<&str> {
     text.lines().collect()

@@ -5,9 +5,9 @@ use super::press;
 use super::views::{NORMAL, run, shows, swarm};
 use crate::support::{program, scratch_folder};
 use serde_json::json;
-use swarmlab::lesson::{Guide, Language, LessonPresenter, Phase, draft, parse_lesson};
-use swarmlab::tui::Lab;
-use swarmlab::tui::config::Config;
+use swarmlab::internals::lesson::{Guide, Language, LessonPresenter, Phase, draft, parse_lesson};
+use swarmlab::internals::tui::Lab;
+use swarmlab::internals::tui::config::Config;
 
 /// A built-in lesson at its first step.
 fn lesson(name: &str, size: (u16, u16)) -> Ui {
@@ -53,7 +53,7 @@ fn time_runs_on_only_if_waiting_completes_the_step() {
     let text = format!("{}{step}", head.split("[[step]]").next().unwrap());
     let (timeline, guide) = Guide::open(&parse_lesson("lesson.toml", &text).unwrap().into(), None, None).unwrap();
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());
-    lab.teach(LessonPresenter::new(guide, Default::default(), Language::En, 1));
+    lab.teach(LessonPresenter::new(guide, Default::default(), Language::En.into(), 1));
     lab.enter("next");
     lab.enter("hosts");
     assert_eq!(lab.speed(), 0);
@@ -163,7 +163,7 @@ fn a_short_screen_reaches_the_end_of_the_help_and_counts_hidden_entries() {
     assert!(ui.screen().contains("1 more"), "{}", ui.screen());
 
     let mut lab = swarm();
-    lab.act(swarmlab::tui::keymap::Action::Faults);
+    lab.act(swarmlab::internals::tui::keymap::Action::Faults);
     shows(&mut lab, (40, 12), &["13 more"]);
 }
 

@@ -6,14 +6,14 @@ use crate::support::random_input::RandomInput;
 use crate::support::terminal::Pty;
 use crate::support::{parse_scenario, scratch_folder};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
-use swarmlab::engine::Duration;
-use swarmlab::net::HostId;
-use swarmlab::scenario::run::Options;
-use swarmlab::session::{FileCheck, Input, MAX_EDIT_BYTES, Recording, Session, TerminalId, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::snapshot::ClusterSnapshot;
-use swarmlab::tui::{Lab, export};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::{FileCheck, Input, MAX_EDIT_BYTES, Recording, Session, TerminalId, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::snapshot::ClusterSnapshot;
+use swarmlab::internals::tui::{Lab, export};
 
 const STACK: &str = "services:\n  web:\n    image: nginx:1.25\n    deploy:\n      replicas: 2\n";
 
@@ -91,7 +91,8 @@ fn a_broken_stack_file_is_repaired_deployed_and_replayed() {
 
     let timeline = replayed(&lab);
     assert_eq!(running(timeline.present()), Some(2));
-    let saves = |entry: &&swarmlab::session::Entry| matches!(entry.input, Input::HandIn { content: Ok(_), .. });
+    let saves =
+        |entry: &&swarmlab::internals::session::Entry| matches!(entry.input, Input::HandIn { content: Ok(_), .. });
     assert_eq!(timeline.present().inputs().iter().filter(saves).count(), 2);
     // A replay by time, as after a change of the model, applies the saves too.
     let mut older = lab.timeline().recording();
@@ -209,7 +210,7 @@ fn only_a_typed_line_at_a_front_end_with_an_editor_opens_one() {
     let step = "[[step]]\nat = \"0s\"\nrun = \"sh -c 'nano f'\\n# swarmlab: editor\"\n";
     let scenario =
         parse_scenario(&format!("format = 1\nname = \"a\"\nduration = \"1s\"\n[cluster]\nmanagers = 1\n{step}"));
-    let session = swarmlab::scenario::run::run(&scenario, &Options::default()).session;
+    let session = scenario.run(&RunOptions::default()).session;
     assert_eq!(session.terminals()[0].status, 127);
 }
 

@@ -9,10 +9,10 @@ use crate::support::terminal::Pty;
 use crate::support::{compiled, root};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
-use swarmlab::engine::Duration;
-use swarmlab::net::HostId;
-use swarmlab::observe::{View, WorldView};
-use swarmlab::session::{Recording, Session, TerminalId};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::observe::{View, WorldView};
+use swarmlab::internals::session::{Recording, Session, TerminalId};
 
 const PACKING: &str = "--policy swarm --policy binpack";
 const CREATE: &str = "docker service create -d --name web --replicas 4 --reserve-cpu 0.5 nginx";
@@ -411,7 +411,7 @@ fn the_table_of_groups_keeps_its_rows_in_80_columns() {
 fn serving_session() -> (Session, TerminalId) {
     let mut lab = swarmlab::Lab::with_seed(1, 1, 1);
     lab.run("docker service create -q --name web -p 80:80 --constraint node.role==worker nginx").unwrap();
-    let mut session = lab.session().clone();
+    let mut session = Session::clone(lab.session());
     let terminal = session.open(HostId(0), None);
     (session, terminal)
 }

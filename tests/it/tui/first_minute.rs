@@ -9,11 +9,11 @@ use oracle::{Oracle, Totals};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::i18n::Locale;
-use swarmlab::session::{Recording, Timeline};
-use swarmlab::tui::config::Config;
-use swarmlab::tui::{DiagramInput, Lab, export};
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::session::{Recording, Timeline};
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::{DiagramInput, Lab, export};
 
 /// The lab as it opens, and the Break and the Repair of each story in turn.
 static OPENING: LazyLock<(String, Vec<String>)> = LazyLock::new(|| {

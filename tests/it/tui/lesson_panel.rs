@@ -2,13 +2,13 @@
 
 use super::panes::{graphical, send};
 use serde_json::{Value, json};
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::incident::{Catalogue, Exercise, Request};
-use swarmlab::lesson::{Attempt, LessonPresenter, Sources, TranslatedCourse};
-use swarmlab::session::Session;
-use swarmlab::tui::Lab;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::keymap::Action;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::lesson::incident::{Catalogue, Exercise, Request};
+use swarmlab::internals::lesson::{Attempt, LessonPresenter, Sources, TranslatedCourse};
+use swarmlab::internals::session::Session;
+use swarmlab::internals::tui::Lab;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::keymap::Action;
 
 const LESSON: &str = r#"
 format = 1
@@ -66,7 +66,7 @@ fn lesson_of(lesson: &str, text: &str, student: Option<&str>) -> Lab {
     let words = course.words(entry, Locale::ENGLISH).unwrap_or_else(|| panic!("{errors:?}"));
     let attempt = Attempt::start(entry.lesson.as_ref().unwrap(), None, student, Some(80)).unwrap();
     let mut lab = Lab::new(attempt.timeline, Config::default(), Vec::new());
-    lab.teach(LessonPresenter::localized(attempt.guide, words.clone(), Locale::ENGLISH, 1));
+    lab.teach(LessonPresenter::new(attempt.guide, words.clone(), Locale::ENGLISH, 1));
     graphical(lab)
 }
 
@@ -208,7 +208,7 @@ fn with_failed_trial() -> Lab {
     for line in ["", "a", "2", "docker service create -d --name web nginx; wait 30s"] {
         answer(&mut lab, line);
     }
-    lab.pass(swarmlab::engine::Duration::from_secs(40));
+    lab.pass(swarmlab::internals::engine::Duration::from_secs(40));
     lab
 }
 
@@ -245,7 +245,7 @@ fn a_trial_opens_in_the_views_and_no_input_there_reaches_the_students_lab() {
     let mut random = rand_chacha::ChaCha8Rng::seed_from_u64(1);
     for _ in 0..100 {
         lab.act(*actions.choose(&mut random).unwrap());
-        lab.pass(swarmlab::engine::Duration::from_secs(1));
+        lab.pass(swarmlab::internals::engine::Duration::from_secs(1));
         super::render(&mut lab, (80, 24));
         assert_eq!(answer(&mut lab, lines.choose(&mut random).unwrap())["phase"], "trial");
         assert_eq!(lab.timeline().recording().to_text(), recording);

@@ -3,11 +3,11 @@
 use super::{SIZES, press, render};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use serde_json::json;
-use swarmlab::engine::Duration;
-use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::{Lab, TerminalAction, export, keymap};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::session::{Session, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::{Lab, TerminalAction, export, keymap};
 
 fn lab() -> Lab {
     let history = ["echo one", "echo two", "echo three"].map(str::to_owned).to_vec();

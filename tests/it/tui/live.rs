@@ -4,7 +4,7 @@ use crate::support::{compiled, root, sample};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use swarmlab::Browser;
-use swarmlab::session::{Recording, Session};
+use swarmlab::internals::session::{Recording, Session};
 
 fn files_in(path: &Path) -> Vec<PathBuf> {
     match std::fs::read_dir(path) {
@@ -105,7 +105,12 @@ impl Ui {
 fn requests_fail_during_a_broken_update_and_recover_with_the_rollback() {
     let mut ui = Ui::open(json!("sandbox"), "en", (80, 24));
     ui.press("esc T i");
-    assert!(ui.recording().inputs.iter().all(|entry| !matches!(entry.input, swarmlab::session::Input::Typed { .. })));
+    assert!(
+        ui.recording()
+            .inputs
+            .iter()
+            .all(|entry| !matches!(entry.input, swarmlab::internals::session::Input::Typed { .. }))
+    );
     ui.enter("docker service create -d --name web --replicas 3 -p 8080:80 nginx");
     ui.watch(10);
     ui.press("esc T i");

@@ -31,18 +31,19 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 use std::ops::ControlFlow;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::observe::Service;
-use swarmlab::scenario::run::{Options, built_in_images, run};
-use swarmlab::scenario::write;
-use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::history::{self, EventHistory};
-use swarmlab::tui::keymap;
-use swarmlab::tui::snapshot::ClusterSnapshot;
-use swarmlab::tui::view::VIEWS;
-use swarmlab::tui::{Choice, Lab, MenuEntries, MenuItem, Welcome, export};
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::observe::Service;
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::scenario::write;
+use swarmlab::internals::session::{Session, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::history::{self, EventHistory};
+use swarmlab::internals::tui::keymap;
+use swarmlab::internals::tui::snapshot::ClusterSnapshot;
+use swarmlab::internals::tui::view::VIEWS;
+use swarmlab::internals::tui::{Choice, Lab, MenuEntries, MenuItem, Welcome, export};
 
 const SIZES: [(u16, u16); 4] = [(80, 24), (120, 40), (60, 18), (40, 12)];
 
@@ -218,7 +219,7 @@ fn the_timeline_agrees_with_the_cluster_snapshot() {
     for name in
         ["kill-node.toml", "lose-quorum.toml", "update-rollback.toml", "demote-leader.toml", "leader-crash.toml"]
     {
-        let session = run(&scenario(name), &Options::default()).session;
+        let session = scenario(name).run(&RunOptions::default()).session;
         let (world, snapshot) = (session.world(), ClusterSnapshot::of(&session));
         let mut history = EventHistory::default();
         history.update(world, None);
@@ -447,7 +448,7 @@ fn random_input_never_panics() {
 #[test]
 #[ignore = "slow"]
 fn a_scenario_plays_from_start_to_end() {
-    let recording = run(&scenario("kill-node.toml"), &Options::default()).session.recording();
+    let recording = scenario("kill-node.toml").run(&RunOptions::default()).session.recording();
     let (mut timeline, _) = Timeline::replay(&recording).expect("the recording replays");
     timeline.seek(Time::ZERO).expect("time zero exists");
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());

@@ -2,8 +2,9 @@
 
 use super::press;
 use super::views::{CREATE, NORMAL, run, shows, swarm};
-use swarmlab::observe::reach::answered_by;
-use swarmlab::tui::Lab;
+use swarmlab::internals::observe::reach::place_text;
+use swarmlab::internals::swarm::network::path::RequestSource;
+use swarmlab::internals::tui::Lab;
 
 fn published() -> Lab {
     let mut lab = swarm();
@@ -19,10 +20,11 @@ fn the_path_ends_at_the_task_that_answered() {
     for node in ["m2", "m2", "w1", "w3"] {
         // The first request of a longer load has no trace.
         lab.enter(&format!("load http://{node}:8080/ rate=1/s &"));
-        lab.pass(swarmlab::engine::Duration::from_millis(500));
+        lab.pass(swarmlab::internals::engine::Duration::from_millis(500));
         let world = lab.timeline().present().world();
         let (endpoint, _) = world.env.asking.loads.values().last().unwrap().by().next().unwrap();
-        let (task, host) = answered_by(world, endpoint);
+        let task = place_text(world, RequestSource::Container(endpoint)).to_string();
+        let host = world.env.name(endpoint.host).clone();
         shows(&mut lab, NORMAL, &[&format!("► {task} on {host}"), &format!("►│ {node} ")]);
         run(&mut lab, "load stop", 1);
     }

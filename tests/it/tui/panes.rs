@@ -2,10 +2,10 @@
 
 use super::press;
 use serde_json::{Value, json};
-use swarmlab::session::{Input, MAX_EDIT_BYTES};
-use swarmlab::tui::config::Config;
-use swarmlab::tui::keymap::Action;
-use swarmlab::tui::{Lab, Sandbox};
+use swarmlab::internals::session::{Input, MAX_EDIT_BYTES};
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::keymap::Action;
+use swarmlab::internals::tui::{Lab, Sandbox};
 
 fn sandbox() -> Lab {
     let mut lab = Lab::new(Sandbox::Swarm.start(), Config::default(), Vec::new());

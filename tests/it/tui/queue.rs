@@ -6,10 +6,10 @@ use crate::support::sandbox::Sandbox;
 use crate::support::{cases, full_run, root};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, VecDeque};
-use swarmlab::engine::Duration;
-use swarmlab::net::HostId;
-use swarmlab::session::shell::steps;
-use swarmlab::session::{Input, Recording, Session};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::session::shell::steps;
+use swarmlab::internals::session::{Input, Recording, Session};
 
 /// Prints the services, networks, hosts and files, without IDs and times.
 const SURVEY: &str = "wait 30s

@@ -6,11 +6,11 @@ use crate::support::scenario;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::ops::ControlFlow;
-use swarmlab::engine::Time;
-use swarmlab::scenario::run::Options;
-use swarmlab::session::Timeline;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::{Choice, Lab, MenuEntries, MenuItem, Welcome, export, keymap};
+use swarmlab::internals::engine::Time;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::Timeline;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::{Choice, Lab, MenuEntries, MenuItem, Welcome, export, keymap};
 
 const NARROW: (u16, u16) = (59, 30);
 const WIDE: (u16, u16) = (140, 40);
@@ -47,7 +47,7 @@ fn the_pager_leaves_the_next_command_to_the_prompt() {
         lab.enter("seq 100");
         line.chars().for_each(|letter| press(&mut lab, &letter.to_string().replace(' ', "space")));
         press(&mut lab, "enter");
-        lab.pass(swarmlab::engine::Duration::from_secs(1));
+        lab.pass(swarmlab::internals::engine::Duration::from_secs(1));
         shows(&mut lab, NORMAL, &[expected, "w1 worker"]);
     }
     lab.enter("seq 100");
@@ -84,7 +84,7 @@ fn requests_are_counted_at_the_task_that_served_or_failed_them() {
     for size in [NARROW, NORMAL, WIDE] {
         assert_eq!(counts(&shows(&mut lab, size, &["12 succeeded, 0 failed"]), '✓'), [2; 6]);
     }
-    lab.pass(swarmlab::engine::Duration::from_secs(40));
+    lab.pass(swarmlab::internals::engine::Duration::from_secs(40));
     assert!(!shows(&mut lab, NORMAL, &[]).contains("Requests:"));
 
     run(&mut lab, "kill w3; load http://w1:80/ rate=20/s for=1s", 6);
@@ -135,7 +135,7 @@ fn a_removed_manager_is_not_labelled_as_one() {
 #[ignore = "slow"]
 fn a_scenario_shows_its_description_steps_and_traffic() {
     let scenario = scenario("lose-quorum.toml");
-    let recording = swarmlab::scenario::run::run(&scenario, &Options::default()).session.recording();
+    let recording = scenario.run(&RunOptions::default()).session.recording();
     let (mut timeline, _) = Timeline::replay(&recording).unwrap();
     timeline.seek(Time::ZERO).unwrap();
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());

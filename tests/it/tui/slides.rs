@@ -3,9 +3,9 @@
 use super::live::Ui;
 use crate::support::{program, root};
 use serde_json::{Value, json};
-use swarmlab::scenario::run::Options;
-use swarmlab::scenario::{Plan, Scenario};
-use swarmlab::session::Input;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::Input;
 
 const HEAD: &str = "format = 1\nname = \"own\"\nduration = \"1m\"\n[cluster]\nmanagers = 3\nworkers = 3\n";
 
@@ -60,12 +60,11 @@ fn a_step_without_a_time_starts_when_the_previous_one_ends() {
         "{HEAD}[[step]]\nat = '5s'\nrun = 'wait 10s'\n[[step]]\nrun = 'true'\n[[step]]\nrun = 'wait 5m'\n\
          [[step]]\nrun = 'true'\n[[output]]\nstep = 4\nstatus = 0"
     );
-    let outcome = Plan::parse("own.toml", &text).unwrap().run(&Options::default());
+    let outcome = Scenario::parse("own.toml", &text).unwrap().run(&RunOptions::default());
     let typed = outcome.session.inputs().iter().filter(|entry| matches!(entry.input, Input::Typed { .. }));
     assert_eq!(typed.map(|entry| entry.at.at.nanos() / 1_000_000).collect::<Vec<_>>(), [5_000, 15_000, 15_000]);
     assert!(!outcome.outputs[0].is_empty(), "a step that never started has no status");
-    assert!(Scenario::parse("own.toml", &text).is_err(), "it would start the steps together");
-    assert!(Plan::parse("own.toml", &text.replace("at = '5s'", "at = '5s'\nevery = '20s'")).is_err());
+    assert!(Scenario::parse("own.toml", &text.replace("at = '5s'", "at = '5s'\nevery = '20s'")).is_err());
 }
 
 #[test]

@@ -4,9 +4,9 @@ use super::live::Ui;
 use super::press;
 use super::views::{CREATE, NORMAL, run, shows, swarm};
 use serde_json::json;
-use swarmlab::session::shell::verb;
-use swarmlab::tui::Lab;
-use swarmlab::tui::snapshot::ClusterSnapshot;
+use swarmlab::internals::session::shell::verb;
+use swarmlab::internals::tui::Lab;
+use swarmlab::internals::tui::snapshot::ClusterSnapshot;
 
 fn words() -> impl Iterator<Item = &'static str> {
     verb::table().iter().map(|doc| doc.name).chain(["docker", "quit", "curl", "ls", "mkdir", "kubectl", "ip"])
@@ -142,7 +142,7 @@ fn kill_and_boot_take_several_hosts_unless_one_is_unknown() {
 
 #[test]
 fn help_lists_every_command_once() {
-    let help = verb::help(None).unwrap();
+    let help = verb::help_text(None).unwrap().to_string();
     let listed: Vec<&str> = help.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next()).collect();
     for doc in verb::table() {
         assert_eq!(listed.iter().filter(|name| **name == doc.name).count(), 1, "{}", doc.name);

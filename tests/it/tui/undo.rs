@@ -2,8 +2,8 @@
 
 use super::views::{run, swarm};
 use crate::support::{program, scratch_folder};
-use swarmlab::tui::Lab;
-use swarmlab::tui::config::Config;
+use swarmlab::internals::tui::Lab;
+use swarmlab::internals::tui::config::Config;
 
 const EARLIER: &str = "docker network create -d overlay keep-me";
 
@@ -84,7 +84,7 @@ fn a_proposal_that_may_still_commit_is_a_change() {
 fn the_setup_of_a_resumed_lesson_cannot_be_undone() {
     let source = serde_json::json!({ "lesson": { "name": "node-failure", "random": 0 } });
     let recording = super::live::Ui::open(source, "en", (80, 24)).recording();
-    assert!(swarmlab::session::Timeline::replay(&recording).unwrap().0.undo().is_err());
+    assert!(swarmlab::internals::session::Timeline::replay(&recording).unwrap().0.undo().is_err());
 }
 
 #[test]

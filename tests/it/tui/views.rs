@@ -6,17 +6,17 @@ use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
-use swarmlab::engine::Duration;
-use swarmlab::i18n::Locale;
-use swarmlab::lesson::{Course, Guide, Language, LessonPresenter, LessonText};
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::messages::{ENGLISH, Messages, RUSSIAN, fill};
-use swarmlab::tui::snapshot::ClusterSnapshot;
-use swarmlab::tui::theme::{ASCII, Palette, Theme};
-use swarmlab::tui::{Lab, MenuEntries, Welcome, export, keymap};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::lesson::{Course, Guide, Language, LessonPresenter, LessonText};
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::{Session, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::messages::Messages;
+use swarmlab::internals::tui::snapshot::ClusterSnapshot;
+use swarmlab::internals::tui::theme::{ASCII, Palette, Theme};
+use swarmlab::internals::tui::{Lab, MenuEntries, Welcome, export, keymap};
 
 pub(super) const SMALL: (u16, u16) = (40, 12);
 pub(super) const NORMAL: (u16, u16) = (80, 24);
@@ -286,8 +286,10 @@ fn the_start_menu_counts_the_items_out_of_view() {
 #[test]
 fn labels_and_messages_follow_the_locale() {
     assert!(Locale::all().all(|locale| Messages::for_locale(locale).locale() == locale));
-    assert_eq!(fill(ENGLISH.tasks_of, &[&"w1", &3]), "w1: 3 tasks running");
-    let mut lab = open(WorldConfig::swarm(6, 3, 3), Config { words: &RUSSIAN, ..Config::default() });
+    let mut lab = open(
+        WorldConfig::swarm(6, 3, 3),
+        Config { words: Messages::for_locale(Language::Ru.into()), ..Config::default() },
+    );
     press(&mut lab, "esc 2");
     shows(&mut lab, NORMAL, &["Управление", "m1 остаётся лидером (term 2): heartbeat-сообщения приходят вовремя"]);
     assert_eq!(lab.timeline().locale().code(), "ru");
@@ -318,7 +320,7 @@ fn a_lesson_pages_a_long_table_without_moving_the_prompt() {
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());
     lab.resize(NORMAL.0, NORMAL.1);
     let text = LessonText { intro: "Count the tasks.".into(), ..LessonText::default() };
-    lab.teach(LessonPresenter::new(guide, text.into(), Language::En, number));
+    lab.teach(LessonPresenter::new(guide, text.into(), Language::En.into(), number));
     let prompt_row = |lab: &mut Lab| position(&render(lab, NORMAL), "Prompt").1;
     let before = prompt_row(&mut lab);
     run(&mut lab, "docker service scale -d web=8", 15);

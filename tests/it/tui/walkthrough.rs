@@ -6,15 +6,16 @@ use crate::support::terminal::Pty;
 use crate::support::{fingerprint, parse_scenario};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use swarmlab::engine::Duration;
-use swarmlab::observe::WorldView;
-use swarmlab::predicate::{Condition, Verdict};
-use swarmlab::scenario::run::{Options, built_in_images, run};
-use swarmlab::scenario::write;
-use swarmlab::session::{Recording, Session, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::{Lab, export, keymap};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::observe::WorldView;
+use swarmlab::internals::predicate::{Condition, Verdict};
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::scenario::write;
+use swarmlab::internals::session::{Recording, Session, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::{Lab, export, keymap};
 
 /// The empty swarm of the start menu.
 fn sandbox() -> Lab {
@@ -101,7 +102,7 @@ fn from_the_help_to_a_scenario() {
     lab.enter("save by-hand.toml");
     let recording = lab.timeline().recording();
     let scenario = write::scenario(&recording, "by-hand").unwrap_or_else(|problem| panic!("{problem}"));
-    let again = run(&parse_scenario(&scenario), &Options::default());
+    let again = parse_scenario(&scenario).run(&RunOptions::default());
     assert_eq!(Some(fingerprint(again.session.world())), recording.fingerprint.map(|recorded| recorded.to_string()));
 }
 
@@ -158,7 +159,7 @@ fn a_session_survives_resizing_and_saves_files() {
     // The recording was saved after the scenario, so it may be longer.
     let read = |name: &str| std::fs::read_to_string(home.join(name)).expect("the file exists");
     let recording = Recording::parse(&read("lab.rec")).expect("valid input");
-    let scenario = run(&parse_scenario(&read("lab.toml")), &Options::default());
+    let scenario = parse_scenario(&read("lab.toml")).run(&RunOptions::default());
     assert!(scenario.session.world().now() <= recording.end.at);
     let result = std::process::Command::new(env!("CARGO_BIN_EXE_swarmlab"))
         .args(["run", "lab.toml"])
@@ -179,7 +180,7 @@ fn mistyped_commands_are_left_out_of_a_saved_scenario() {
     wait(&mut lab, 20);
     let scenario = write::scenario(&lab.timeline().recording(), "slips").unwrap_or_else(|problem| panic!("{problem}"));
     assert!(!scenario.contains("ave x") && scenario.contains("docker service create"), "{scenario}");
-    let again = run(&parse_scenario(&scenario), &Options::default());
+    let again = parse_scenario(&scenario).run(&RunOptions::default());
     let running = Condition::parse(r#"services["web"].running == 3"#).expect("a condition");
     assert_eq!(running.judge(&WorldView(again.session.world())), Verdict::True);
 }

@@ -3,7 +3,7 @@
 use super::harness::WhyHarness;
 use crate::support::sandbox::Sandbox;
 use crate::support::{parse_scenario, run_failures};
-use swarmlab::scenario::run::{Options, run};
+use swarmlab::internals::scenario::run::RunOptions;
 
 #[test]
 #[ignore = "slow"]
@@ -76,7 +76,7 @@ fn a_scenario_can_match_the_printed_facts_in_the_words_of_dde44de_and_f45fd38() 
         ]
         "#,
     );
-    assert_eq!(run_failures(&scenario, &run(&scenario, &Options::default())), [""; 0]);
+    assert_eq!(run_failures(&scenario, &scenario.run(&RunOptions::default())), [""; 0]);
 }
 
 #[test]

@@ -11,11 +11,11 @@ use super::verdicts::{count_writes, send_requests};
 use crate::support::{bundled_scenarios, compiled, full_run, module_source, root};
 use crate::tui::live::Ui;
 use serde_json::json;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::observe::why::{Explanation, Fact};
-use swarmlab::observe::{View, WorldView};
-use swarmlab::session::Timeline;
-use swarmlab::tui::{Lab, config::Config};
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::observe::why::{Explanation, Fact};
+use swarmlab::internals::observe::{View, WorldView};
+use swarmlab::internals::session::Timeline;
+use swarmlab::internals::tui::{Lab, config::Config};
 
 /// A claim that was refuted.
 type Flags = Vec<String>;

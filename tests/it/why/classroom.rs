@@ -2,7 +2,7 @@
 
 use super::harness::WhyHarness;
 use crate::support::compiled;
-use swarmlab::engine::{Seed, Stream};
+use swarmlab::internals::engine::{Seed, Stream};
 
 const MOMENTS: [&str; 5] = ["2s", "15s", "1m", "5m", "repaired"];
 const ROLLBACK: &str = "docker service rollback -d $S";

@@ -10,8 +10,8 @@ use crate::support::full_run;
 use crate::support::sandbox::Sandbox;
 use serde_json::Value;
 use swarmlab::Lab;
-use swarmlab::engine::{Seed, Stream};
-use swarmlab::observe::why::Explanation;
+use swarmlab::internals::engine::{Seed, Stream};
+use swarmlab::internals::observe::why::Explanation;
 
 const GAPS: [&str; 6] = ["0s", "2s", "10s", "30s", "1m", "3m"];
 /// How long after the last step `why` is asked.

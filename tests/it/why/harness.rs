@@ -2,13 +2,13 @@
 
 use super::pattern::Pattern;
 use crate::support::snapshot_settings;
-use swarmlab::engine::{Duration, Time};
-use swarmlab::i18n::Locale;
-use swarmlab::net::HostId;
-use swarmlab::observe::why::{Explanation, Fact};
-use swarmlab::scenario::run::built_in_images;
-use swarmlab::session::{Recording, Session, TerminalId, Timeline};
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::observe::why::{Explanation, Fact};
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::session::{Recording, Session, TerminalId, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
 
 /// A cluster with a terminal on its first host.
 #[derive(Clone)]

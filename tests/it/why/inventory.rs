@@ -1,8 +1,8 @@
 //! What a cluster holds, so that a test can see what a command has destroyed.
 
 use std::collections::BTreeSet;
-use swarmlab::observe::{View, WorldView};
-use swarmlab::swarm::world::World;
+use swarmlab::internals::observe::{View, WorldView};
+use swarmlab::internals::swarm::world::World;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Asset {
@@ -31,10 +31,8 @@ pub fn inventory(world: &World, earlier: &BTreeSet<Asset>) -> BTreeSet<Asset> {
         for state in host.manager.iter().filter(|_| is_current).map(|manager| &manager.state) {
             let services = state.services.values().map(|each| ("service", each.name(), each.id));
             let files = state.files.values().map(|each| (each.kind.noun(), each.name(), each.id));
-            let object = |(kind, name, id): (_, &std::sync::Arc<str>, swarmlab::swarm::object::Id)| Asset::Object {
-                kind,
-                name: name.to_string(),
-                id: id.text(),
+            let object = |(kind, name, id): (_, &std::sync::Arc<str>, swarmlab::internals::swarm::object::Id)| {
+                Asset::Object { kind, name: name.to_string(), id: id.text() }
             };
             assets.extend(services.chain(files).map(object));
         }

@@ -2,9 +2,9 @@
 
 use super::harness::WhyHarness;
 use crate::support::{ProcessOutput, parse_scenario, program, run_failures, snapshot_settings};
-use swarmlab::i18n::Locale;
-use swarmlab::scenario::run::{Options, run};
-use swarmlab::session::Timeline;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::Timeline;
 
 const SCRIPT: &str = "docker service create -d --name web --replicas 2 -p 80:80 nginx; wait 10s; kill w1; wait 30s; \
                       open http://m1:80";
@@ -78,7 +78,7 @@ fn scenario_can_match_the_released_wording_and_line_breaks() {
         ]
         "#
     ));
-    assert_eq!(run_failures(&scenario, &run(&scenario, &Options::default())), [""; 0]);
+    assert_eq!(run_failures(&scenario, &scenario.run(&RunOptions::default())), [""; 0]);
 }
 
 #[test]
@@ -100,6 +100,6 @@ fn the_chain_of_events_matches_only_if_it_was_printed() {
         ]
         "#,
     );
-    let passed: Vec<bool> = run(&scenario, &Options::default()).outputs.iter().map(Vec::is_empty).collect();
+    let passed: Vec<bool> = scenario.run(&RunOptions::default()).outputs.iter().map(Vec::is_empty).collect();
     assert_eq!(passed, [false, true]);
 }

@@ -4,8 +4,8 @@ use super::harness::WhyHarness;
 use super::pattern::find;
 use crate::support::full_run;
 use std::collections::BTreeMap;
-use swarmlab::engine::{Seed, Stream};
-use swarmlab::observe::{View, WorldView};
+use swarmlab::internals::engine::{Seed, Stream};
+use swarmlab::internals::observe::{View, WorldView};
 
 const VERDICTS: [&str; 5] = ["available", "unstable", "leader_unreachable", "no_leader", "no_quorum"];
 

@@ -3,7 +3,7 @@
 use super::harness::*;
 use super::pattern::*;
 use crate::support::scenario;
-use swarmlab::scenario::run::{Options, run};
+use swarmlab::internals::scenario::run::RunOptions;
 
 #[test]
 fn unrelated_and_repaired_faults_are_not_blamed() {
@@ -43,7 +43,7 @@ fn boot_is_not_blamed_for_a_down_node() {
 
 #[test]
 fn expired_certificate_prevents_reconnection() {
-    let recording = run(&scenario("certificate-expiry.toml"), &Options::default()).session.recording();
+    let recording = scenario("certificate-expiry.toml").run(&RunOptions::default()).session.recording();
     let explain = |query| WhyOutput::from(explain_recording(&recording, query));
     let down = fact!(node_down, node = "w1").and(fact!(heartbeat_timeout));
     let expired = explain("w1 --at 1h40m50s");

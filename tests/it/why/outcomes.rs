@@ -7,10 +7,10 @@ use super::harness::WhyHarness;
 use super::pattern::find;
 use crate::support::full_run;
 use std::collections::{BTreeMap, BTreeSet};
-use swarmlab::engine::{Duration, Seed, Stream};
-use swarmlab::observe::why::Fact;
-use swarmlab::observe::{View, WorldView};
-use swarmlab::swarm::world::World;
+use swarmlab::internals::engine::{Duration, Seed, Stream};
+use swarmlab::internals::observe::why::Fact;
+use swarmlab::internals::observe::{View, WorldView};
+use swarmlab::internals::swarm::world::World;
 
 const HOSTS: [&str; 5] = ["m1", "m2", "m3", "w1", "w2"];
 const LEVELS: [&str; 5] = ["healthy", "changing", "at_risk", "degraded", "down"];

@@ -3,8 +3,8 @@
 use super::harness::WhyHarness;
 use super::outcomes::{argument, seeds};
 use super::pattern::find;
-use swarmlab::engine::Seed;
-use swarmlab::observe::why::Fact;
+use swarmlab::internals::engine::Seed;
+use swarmlab::internals::observe::why::Fact;
 
 const WEB: &str = "docker service create -q --name web --replicas 6 -p 8080:80 nginx";
 

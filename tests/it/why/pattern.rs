@@ -1,7 +1,7 @@
 //! Patterns over the facts of an explanation. In an argument's value, `*` matches any text.
 
 use std::sync::LazyLock;
-use swarmlab::observe::why::Fact;
+use swarmlab::internals::observe::why::Fact;
 
 /// A fact of this kind with at least these arguments: `fact!(task_status, task = "web.1")`.
 macro_rules! fact {

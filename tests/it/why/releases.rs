@@ -4,7 +4,7 @@ use super::pattern::find;
 use super::repairs::command_of;
 use crate::support::{root, sample};
 use swarmlab::Lab;
-use swarmlab::observe::{View, WorldView};
+use swarmlab::internals::observe::{View, WorldView};
 
 /// The flags of the new image, the memory that the release reserves, and the causes of which `why` must name one.
 const KINDS: [(&str, &str, &[&str]); 7] = [

@@ -7,7 +7,7 @@ use super::harness::WhyHarness;
 use crate::support::{full_run, root};
 use serde::Deserialize;
 use std::process::Command;
-use swarmlab::engine::{Seed, Stream};
+use swarmlab::internals::engine::{Seed, Stream};
 
 const HOSTS: [&str; 6] = ["m1", "m2", "m3", "w1", "w2", "w3"];
 const REQUESTS: usize = 20;

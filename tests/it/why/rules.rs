@@ -28,12 +28,12 @@ use super::inventory::{Asset, inventory};
 use super::pattern::find;
 use crate::support::{compiled, full_run, module_source, root};
 use std::collections::BTreeSet;
-use swarmlab::engine::Duration;
-use swarmlab::i18n::Locale;
-use swarmlab::net::HostId;
-use swarmlab::observe::why::{Explanation, Fact};
-use swarmlab::session::{is_known_line, is_read_only_line};
-use swarmlab::swarm::world::WorldConfig;
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::observe::why::{Explanation, Fact};
+use swarmlab::internals::session::{is_known_line, is_read_only_line};
+use swarmlab::internals::swarm::world::WorldConfig;
 
 fn states(facts: &[Fact], rule: &str) -> bool {
     facts.iter().any(|fact| fact.kind.strip_prefix("cause_").unwrap_or(fact.kind) == rule || states(&fact.parts, rule))

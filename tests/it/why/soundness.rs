@@ -5,11 +5,11 @@
 use super::pattern::{fact, find};
 use crate::support::full_run;
 use proptest::prelude::*;
-use swarmlab::engine::Duration;
-use swarmlab::net::HostId;
-use swarmlab::observe::why::{Explanation, Fact, SchedulingDetails};
-use swarmlab::session::{Session, TerminalId};
-use swarmlab::swarm::world::{DaemonState, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::observe::why::{Explanation, Fact, SchedulingDetails};
+use swarmlab::internals::session::{Session, TerminalId};
+use swarmlab::internals::swarm::world::{DaemonState, WorldConfig};
 
 /// How long a fault may precede its effect, in seconds. A node is marked Down after 16 s, and a new leader waits up to
 /// three times as long.

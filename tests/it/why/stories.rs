@@ -6,8 +6,8 @@ use super::harness::WhyHarness;
 use super::pattern::find;
 use crate::support::{compiled, full_run, root, snapshot_settings};
 use std::collections::BTreeMap;
-use swarmlab::i18n::Locale;
-use swarmlab::observe::why::{Explanation, Fact};
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::observe::why::{Explanation, Fact};
 
 const DELAYS: [&str; 6] = ["5s", "15s", "30s", "1m", "3m", "10m"];
 const MAX_ROWS: usize = 12;

@@ -10,8 +10,8 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use std::collections::{BTreeMap, BTreeSet};
-use swarmlab::observe::why::Fact;
-use swarmlab::observe::{View, WorldView};
+use swarmlab::internals::observe::why::Fact;
+use swarmlab::internals::observe::{View, WorldView};
 
 /// Faults and their recoveries. `A` is any host, `M` another host that is a manager, `T` a task, `G` a split of all hosts.
 const KINDS: [(&str, Option<&str>); 19] = [

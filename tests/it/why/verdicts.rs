@@ -6,12 +6,12 @@ use super::harness::WhyHarness;
 use super::outcomes::{FAULTS, SETUP, argument, draw, seeds};
 use super::pattern::find;
 use std::collections::{BTreeMap, BTreeSet};
-use swarmlab::engine::{Duration, Seed};
-use swarmlab::observe::why::Fact;
-use swarmlab::swarm::network::connection::Outcome;
-use swarmlab::swarm::network::path::RequestSource;
-use swarmlab::swarm::world::event::ClientId;
-use swarmlab::swarm::world::{ClientEvent, DaemonState, Host, RequestOrigin, World};
+use swarmlab::internals::engine::{Duration, Seed};
+use swarmlab::internals::observe::why::Fact;
+use swarmlab::internals::swarm::network::connection::Outcome;
+use swarmlab::internals::swarm::network::path::RequestSource;
+use swarmlab::internals::swarm::world::event::ClientId;
+use swarmlab::internals::swarm::world::{ClientEvent, DaemonState, Host, RequestOrigin, World};
 
 const SERVICES: [&str; 5] = ["serving", "slow", "partly_serving", "not_serving", "starting"];
 const CONTROL_PLANE: [&str; 5] = ["available", "unstable", "leader_unreachable", "no_leader", "no_quorum"];
@@ -246,15 +246,15 @@ fn a_database_without_replicas_is_down_only_if_a_service_is_set_up_to_use_it() {
 #[test]
 #[ignore = "slow"]
 fn both_verdicts_fit_eighty_columns_in_every_language() {
-    use swarmlab::tui::{Lab, config::Config, export, messages::Messages};
+    use swarmlab::internals::tui::{Lab, config::Config, export, messages::Messages};
     let name = "a-service-whose-name-leaves-no-room-for-any-detail";
     let mut harness = WhyHarness::swarm(0, 5, 2);
     harness.run(&format!("docker service create -q --name {name} --mode global -p 80:80 nginx"));
     for line in ["link m1 w1 loss=2%", "kill m1", "kill m2; kill m3", "block w1 80; wait 30s"] {
         harness.run(line);
-        for language in swarmlab::lesson::Language::ALL {
-            let config = Config { words: Messages::of(language), ..Config::default() };
-            let (timeline, _) = swarmlab::session::Timeline::replay(&harness.session.recording()).unwrap();
+        for language in swarmlab::internals::lesson::Language::ALL {
+            let config = Config { words: Messages::for_locale(language.into()), ..Config::default() };
+            let (timeline, _) = swarmlab::internals::session::Timeline::replay(&harness.session.recording()).unwrap();
             let mut lab = Lab::new(timeline, config, Vec::new());
             let mut buffer = ratatui::buffer::Buffer::empty(ratatui::layout::Rect::new(0, 0, 80, 24));
             lab.resize(80, 24);

@@ -3,7 +3,7 @@
 //! A drill supplies the self-contained copy of the stack, without confidential values, and the commands that deploy it.
 
 use crate::command::lesson::{course_folder, incident_sources};
-use crate::command::{input, output};
+use crate::command::output;
 use crate::docker::compose;
 use crate::drill::{Drill, Options};
 use crate::lesson::incident::Catalogue;
@@ -44,7 +44,7 @@ fn prepare(file: &Path, name: &str) -> Result<Drill, String> {
         workers: Some(3),
         ..Options::default()
     };
-    let drill = Drill::prepare(&options, &|path| input::read(Path::new(path), MAX_FILE_BYTES))?;
+    let drill = Drill::prepare(&options, &|path| crate::real_files::read(Path::new(path), MAX_FILE_BYTES))?;
     if drill.experiments.first().is_none_or(|experiment| experiment.fixed_seed().is_some()) {
         let file = output::shell_word(&file.display().to_string());
         return Err(format!(

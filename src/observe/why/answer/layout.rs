@@ -4,7 +4,7 @@
 
 use crate::engine::Time;
 use crate::i18n::{Locale, Text, aligned};
-use crate::observe::why::base::explanation::{Error, Explanation, Line};
+use crate::observe::why::base::explanation::{Explanation, Line};
 use std::fmt;
 use unicode_width::UnicodeWidthStr;
 
@@ -31,11 +31,6 @@ impl fmt::Display for Explanation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.render(Locale::ENGLISH))
     }
-}
-
-/// Renders either outcome, for the functions that return strings.
-pub(crate) fn rendered(result: Result<Explanation, Error>, locale: Locale) -> Result<String, String> {
-    result.map(|explanation| explanation.render(locale)).map_err(|error| error.render(locale))
 }
 
 fn render(lines: &[Line], locale: Locale, width: usize) -> String {

@@ -200,6 +200,7 @@ impl Error {
     }
 
     /// What the error states, independent of its wording.
+    #[cfg(feature = "internals")]
     pub fn facts(&self) -> Vec<Fact> {
         Fact::of(&self.0)
     }

@@ -11,7 +11,7 @@ use crate::observe::release::ReleaseState;
 use crate::predicate::{Arrival, Condition, ReleaseFailure};
 use crate::scenario::run::evidence::Review;
 use crate::scenario::warning::WarningKind;
-use crate::scenario::{EndCondition, OutputRule, Plan};
+use crate::scenario::{EndCondition, OutputRule, Scenario};
 use crate::session::TerminalId;
 use crate::swarm::daemon::image::tagged;
 use crate::swarm::object::{ServiceSpec, UpdateState};
@@ -39,7 +39,7 @@ pub(in crate::scenario::run) struct Judgement {
 
 /// What a finished run says about its releases.
 pub(in crate::scenario::run) struct Intent<'a> {
-    pub(in crate::scenario::run) plan: &'a Plan,
+    pub(in crate::scenario::run) plan: &'a Scenario,
     pub(in crate::scenario::run) review: &'a Review<'a>,
     pub(in crate::scenario::run) updates: &'a [Update],
     /// When each expectation with `eventually` first held.

@@ -4,10 +4,10 @@ use super::MissedRelease;
 use super::log::{Delivery, Update};
 use super::settings::is_same_release;
 use crate::engine::Time;
-use crate::scenario::Plan;
+use crate::scenario::Scenario;
 use crate::scenario::run::evidence::Review;
 use crate::scenario::run::rehearsal::without_checks;
-use crate::scenario::run::{Execution, Options};
+use crate::scenario::run::{Execution, RunOptions};
 use crate::session::undisturbed::{Disruption, Undisturbed};
 use std::collections::BTreeMap;
 
@@ -23,14 +23,14 @@ pub(super) enum Rerun {
 
 /// The reruns of one finished run. Each is made when it is first needed.
 pub(in crate::scenario::run) struct Reruns<'a> {
-    plan: &'a Plan,
+    plan: &'a Scenario,
     review: &'a Review<'a>,
     /// By [`Undisturbed::set_up_until`] and [`Undisturbed::keeps_labels`].
     updates: BTreeMap<(Time, bool), Vec<Update>>,
 }
 
 impl<'a> Reruns<'a> {
-    pub(in crate::scenario::run) fn new(plan: &'a Plan, review: &'a Review<'a>) -> Self {
+    pub(in crate::scenario::run) fn new(plan: &'a Scenario, review: &'a Review<'a>) -> Self {
         Self { plan, review, updates: BTreeMap::new() }
     }
 
@@ -71,7 +71,7 @@ impl<'a> Reruns<'a> {
         let updates = self.updates.entry((set_up_until, keeps_labels)).or_insert_with(|| {
             let mut plan = without_checks(self.plan);
             plan.chaos = None;
-            let options = Options::of_sweep(self.review.session.world().env.seed.0);
+            let options = RunOptions::of_sweep(self.review.session.world().env.seed.0);
             let waits = self.review.ledger.release_commands.wait_ends();
             Execution::new(&plan, &options).finish_undisturbed(Undisturbed { set_up_until, keeps_labels, waits })
         });

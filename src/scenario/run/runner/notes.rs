@@ -6,7 +6,7 @@ use crate::scenario::run::evidence::Review;
 use crate::scenario::run::notes::Note;
 use crate::scenario::run::releases::{Intent, Judgement, Reruns, Update};
 use crate::scenario::warning::WarningKind;
-use crate::scenario::{ExpectationOutcome, Judge, Plan, StepRun, When};
+use crate::scenario::{ExpectationOutcome, Judge, Scenario, StepRun, When};
 use crate::session::{Marker, Session, Transcript, Wording};
 
 impl Runner<'_> {
@@ -31,7 +31,7 @@ impl Runner<'_> {
     }
 
     /// In strict mode, an `always` that ends unknown is inconclusive. Otherwise it passes with the warning `no_data`.
-    pub(in crate::scenario::run) fn withhold_unseen(&self, plan: &Plan, outcomes: &mut [ExpectationOutcome]) {
+    pub(in crate::scenario::run) fn withhold_unseen(&self, plan: &Scenario, outcomes: &mut [ExpectationOutcome]) {
         if !plan.strict || plan.accepted.contains(&WarningKind::NoData) {
             return;
         }
@@ -48,7 +48,7 @@ impl Runner<'_> {
     /// Warns about each release that did not arrive, or returns a note if the scenario shows that this was meant.
     pub(in crate::scenario::run) fn judge_releases(
         &mut self,
-        plan: &Plan,
+        plan: &Scenario,
         review: &Review<'_>,
         updates: &[Update],
     ) -> Vec<Note> {
@@ -77,7 +77,7 @@ impl Runner<'_> {
     /// Must be called before [`Self::values`].
     pub(in crate::scenario::run) fn notes(
         &self,
-        plan: &Plan,
+        plan: &Scenario,
         session: &Session,
         outcomes: &[ExpectationOutcome],
     ) -> Vec<Note> {
@@ -94,7 +94,7 @@ impl Runner<'_> {
         notes
     }
 
-    fn unknown_times(&self, plan: &Plan, session: &Session, outcomes: &[ExpectationOutcome]) -> Vec<Note> {
+    fn unknown_times(&self, plan: &Scenario, session: &Session, outcomes: &[ExpectationOutcome]) -> Vec<Note> {
         let mut notes = Vec::new();
         for (index, expectation) in plan.expectations.iter().enumerate() {
             // The other verdicts rest on one instant at which the condition was known.
@@ -116,7 +116,7 @@ impl Runner<'_> {
         notes
     }
 
-    fn earlier_wordings(&self, plan: &Plan, session: &Session) -> Vec<Note> {
+    fn earlier_wordings(&self, plan: &Scenario, session: &Session) -> Vec<Note> {
         let mut notes = Vec::new();
         for (index, check) in plan.outputs.iter().enumerate() {
             let printed = &self.checked_output[&check.step.index].text;

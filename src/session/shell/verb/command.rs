@@ -96,9 +96,7 @@ impl LabCommand {
     /// Whether the command injects or repairs a fault.
     pub(crate) fn is_fault(&self) -> bool {
         match self {
-            Self::Verb(
-                Verb::Put { .. } | Verb::Backup { .. } | Verb::Restore { .. } | Verb::Image { .. } | Verb::Policy(_),
-            ) => false,
+            Self::Verb(Verb::Put { .. } | Verb::Backup { .. } | Verb::Restore { .. } | Verb::Image { .. }) => false,
             Self::Verb(verb) => !verb.is_read_only(),
             Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::DiskExhausted(_) | Self::HealAll => true,
             Self::Request(..) | Self::Ssh(_) | Self::Export { .. } | Self::Background(_) => false,

@@ -163,11 +163,6 @@ impl VerbDoc {
         forms.join("\n")
     }
 
-    /// The usage and an example, for the end of an error message.
-    pub fn expected(&self) -> String {
-        self.usage_with_example().to_string()
-    }
-
     pub(super) fn usage_with_example(&self) -> Text {
         let usage = self.usage();
         let quoted = usage.lines().map(|form| Text::from(format!("`{form}`")));
@@ -200,11 +195,6 @@ pub fn documentation() -> String {
         out += &format!("| `{forms}` | {}{details} | `{}` |\n", doc.about, doc.example.replace('|', "\\|"));
     }
     out + &sections
-}
-
-/// The output of `help` or `help VERB`, in English. The error suggests a similar verb.
-pub fn help(topic: Option<&str>) -> Result<String, String> {
-    help_text(topic).map(|text| text.to_string()).map_err(|error| error.to_string())
 }
 
 /// Commands that a lesson handles before the shell sees them.
@@ -277,7 +267,7 @@ fn details(verb: &str) -> Option<Text> {
 }
 
 /// The output of `help` or `help COMMAND`.
-pub(crate) fn help_text(topic: Option<&str>) -> Result<Text, Text> {
+pub fn help_text(topic: Option<&str>) -> Result<Text, Text> {
     let Some(name) = topic else { return Ok(overview(false)) };
     if let Some((doc, topic)) = table().iter().zip(&*HELP_ENTRIES).find(|(doc, _)| doc.name == name) {
         let usage = format!("  {}", doc.usage().replace('\n', "\n  "));

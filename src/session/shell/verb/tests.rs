@@ -18,9 +18,12 @@ fn every_example_of_the_table_parses() {
         let list = parse_script(doc.example).map_err(ShellError::from);
         let list = list.unwrap_or_else(|error| panic!("{}", error.render(doc.example)));
         assert!(lab_command(list.commands()[0]).is_some(), "{}", doc.name);
-        assert!(help(Some(doc.name)).is_ok_and(|text| text.contains(doc.example)));
+        assert!(help_text(Some(doc.name)).is_ok_and(|text| text.to_string().contains(doc.example)));
     }
-    assert_eq!(help(Some("partiton")), Err("unknown lab command `partiton`; did you mean `partition`?".into()));
+    assert_eq!(
+        help_text(Some("partiton")).unwrap_err().to_string(),
+        "unknown lab command `partiton`; did you mean `partition`?"
+    );
 }
 
 #[test]

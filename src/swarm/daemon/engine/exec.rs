@@ -10,10 +10,8 @@ use crate::swarm::api::{ExecRequest, ExecResult, Response, ShellState};
 use crate::swarm::client::ClientId;
 use crate::swarm::daemon::exec::{FileChanges, Process, Progress, Role, environment, is_shell};
 use crate::swarm::daemon::program::KILL;
-use crate::swarm::daemon::tree::Change;
 use crate::swarm::object::ContainerId;
 use crate::swarm::requests::client::JournalEntry;
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// Delay between an exec request and the command's first step.
@@ -48,9 +46,6 @@ pub struct RunningExec {
     last_flush: Time,
     /// Whether its exit has been reported. The entry may remain for an interactive shell or background jobs.
     reported: bool,
-    /// The result and the file changes that were given to [`Engine::executed`].
-    result: Option<ExecResult>,
-    changes: VecDeque<(Time, Change)>,
 }
 
 impl RunningExec {
@@ -105,8 +100,6 @@ impl Engine {
             next_timer: Time::MAX,
             last_flush: at,
             reported: false,
-            result: None,
-            changes: VecDeque::new(),
         };
         self.executing.entry(number).or_insert(exec).wake(number, at, out);
         number
@@ -160,7 +153,7 @@ impl Engine {
 
     /// Returns the command with this number, unless it has finished.
     pub fn executing(&self, number: u32) -> Option<&RunningExec> {
-        self.executing.get(&number).filter(|exec| exec.result.is_none())
+        self.executing.get(&number)
     }
 
     /// The processes of a container, except one whose step is currently running.
@@ -398,37 +391,6 @@ impl Engine {
         let reply = exec.process_mut()?.accept(port, message, now);
         self.recheck(id, now, out);
         reply
-    }
-
-    /// Replaces the rest of a command with a given result and file changes. It ends `duration` after its start.
-    pub fn executed(
-        &mut self,
-        number: u32,
-        (result, changes): (ExecResult, Vec<(Duration, Change)>),
-        duration: Duration,
-        cx: &EngineContext<'_>,
-        out: &mut EngineOutbox,
-    ) {
-        let Some(exec) = self.executing.get_mut(&number) else { return };
-        exec.result = Some(result);
-        exec.changes = changes.into_iter().map(|(after, change)| (exec.started + after, change)).collect();
-        out.alarms.extend(exec.changes.iter().map(|(at, _)| (cx.now.max(*at), EngineTimer::ExecWrites(number))));
-        out.alarms.push(((exec.started + duration).max(cx.now), EngineTimer::ExecDone(number)));
-    }
-
-    pub(super) fn exec_writes(&mut self, number: u32, cx: &EngineContext<'_>) {
-        let Some(exec) = self.executing.get_mut(&number) else { return };
-        let due = exec.changes.partition_point(|(at, _)| *at <= cx.now);
-        let changes: Vec<Change> = exec.changes.drain(..due).map(|(_, change)| change).collect();
-        let id = exec.container;
-        self.write(id, &changes, cx);
-    }
-
-    pub(super) fn exec_done(&mut self, number: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
-        if let Some(result) = self.executing.get_mut(&number).and_then(|exec| exec.result.take()) {
-            self.report_exit(number, result, cx, out);
-            self.drop_command(number, cx.now, out);
-        }
     }
 }
 

@@ -19,7 +19,6 @@ use crate::swarm::daemon::registry::{
     CallPurpose, CallStep, ConnectError, PullError, PullFailure, RegistryCall, Requester, domain, layers, layers_of,
 };
 use crate::swarm::object::{Task, TaskKey};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Registry response time when there is nothing to download.
@@ -429,11 +428,6 @@ impl Engine {
             }
         };
         out.answers.push((client, request, result));
-    }
-
-    /// The pulls in progress and their completion times.
-    pub fn pulls(&self) -> BTreeMap<&str, Time> {
-        self.pulls.iter().map(|(reference, pull)| (reference.as_str(), pull.completes_at)).collect()
     }
 }
 

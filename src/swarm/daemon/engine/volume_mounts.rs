@@ -14,11 +14,6 @@ use crate::swarm::daemon::volumes::{anonymous_name, is_anonymous_name};
 use crate::swarm::object::ContainerId;
 use std::sync::Arc;
 
-/// The targets of a built-in image's volumes that are not already in `targets`.
-pub fn of_image(image: &str, targets: &[&str]) -> impl Iterator<Item = String> {
-    anonymous_volumes(&Contents::of(image), targets)
-}
-
 /// The targets of the image's volumes on which nothing else is mounted.
 pub(crate) fn anonymous_volumes(image: &Contents, targets: &[&str]) -> std::vec::IntoIter<String> {
     let mut volumes = image.volumes.clone();

@@ -1,7 +1,7 @@
 //! Which programs a container has, and which of them the lab can run.
 
 use crate::i18n::t;
-use crate::shell::{self, Grammar};
+use crate::shell::{self};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::{Contents, ImageBehaviour};
 use crate::swarm::daemon::mounts::HostFileSystem;
@@ -172,13 +172,4 @@ pub fn not_modelled(words: &[String]) -> Option<String> {
 /// Whether a program is a shell.
 pub fn is_shell(name: &str) -> bool {
     matches!(basename(name), "sh" | "bash" | "ash" | "dash")
-}
-
-/// Whether the lab can run a command: a modelled program, or a shell with a valid script.
-pub fn is_script(words: &[String]) -> bool {
-    match words {
-        [name, flag, script, ..] if is_shell(name) && flag == "-c" => shell::parse(script, Grammar::default()).is_ok(),
-        [name, ..] => !is_shell(name) && is_modelled(basename(name)),
-        [] => false,
-    }
 }

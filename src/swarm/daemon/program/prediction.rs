@@ -12,7 +12,6 @@ use crate::swarm::daemon::official::ROOT_DIRECTORIES;
 use crate::swarm::daemon::tree::{Change, Tree};
 use crate::swarm::rules::Rules;
 use std::cell::Cell;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Placeholder for the container's hostname in a predicted line.
@@ -25,11 +24,8 @@ pub const DATE_END: char = '\u{f8f2}';
 /// Limit on sleeps, and on loop iterations between two sleeps, when predicting at container start.
 pub(super) const STARTUP_LIMIT: u32 = 8;
 /// The limit for a caller that wants a full prediction.
+#[cfg(test)]
 pub(super) const FULL_LIMIT: u32 = 2_000;
-/// The limit for a query up to a given time.
-const QUERY_LIMIT: u32 = 100_000;
-/// How far ahead to search for the next line or change.
-const HORIZON: Duration = Duration::from_hours(1);
 
 /// A sleep of this length never ends.
 const ENDLESS_SLEEP: Duration = Duration::from_hours(24 * 365 * 30);
@@ -64,13 +60,6 @@ pub struct PredictedRun {
 }
 
 impl PredictedRun {
-    /// Predicts a script. Returns `None` if it runs a program that the shell does not provide.
-    pub fn of(script: &str, mut variables: BTreeMap<String, String>) -> Option<Self> {
-        variables.entry("HOSTNAME".into()).or_insert_with(|| HOSTNAME.into());
-        let words = ["sh", "-c", script].map(str::to_owned);
-        Self::predict(&words, Environment::new("/", variables), FULL_LIMIT, Rules::CURRENT, &|_| true)
-    }
-
     /// What [`Self::predict`] finds for a finite `sleep N`, the command of a workload's jobs, without starting a shell.
     pub(super) fn of_sleep(words: &[String], is_tool: &dyn Fn(&str) -> bool) -> Option<Self> {
         let [program, time] = words else { return None };
@@ -122,35 +111,6 @@ impl PredictedRun {
     /// Whether the command does nothing but wait and exit.
     pub(super) fn only_waits(&self) -> bool {
         self.start.is_none()
-    }
-
-    fn until(&self, until: Duration) -> DryRun<'static> {
-        let mut run = DryRun::new(&|_| true);
-        if let Some(start) = &self.start {
-            run.run(Shell::clone(start), Vec::new(), until, QUERY_LIMIT);
-        }
-        run
-    }
-
-    /// The last `max` lines written after running for `elapsed`.
-    pub fn lines(&self, elapsed: Duration, max: usize) -> Vec<OutputLine> {
-        let mut lines = self.until(elapsed).output;
-        lines.split_off(lines.len().saturating_sub(max))
-    }
-
-    /// When it writes its first line after `elapsed`, if that is within an hour.
-    pub fn next_line(&self, elapsed: Duration) -> Option<Duration> {
-        self.until(elapsed + HORIZON).output.iter().map(|line| line.after).find(|after| *after > elapsed)
-    }
-
-    /// Its changes to files after `since` and up to `elapsed`.
-    pub fn changes(&self, since: Option<Duration>, elapsed: Duration) -> Vec<(Duration, Change)> {
-        self.until(elapsed).changes.into_iter().filter(|(after, _)| Some(*after) > since).collect()
-    }
-
-    /// When it first changes a file after `since`, if that is within an hour.
-    pub fn next_change(&self, since: Option<Duration>) -> Option<Duration> {
-        self.changes(since, since.unwrap_or_default() + HORIZON).first().map(|(after, _)| *after)
     }
 }
 

@@ -2,8 +2,9 @@
 //!
 //! It has no managers or containers.
 
+use super::message::MembershipState;
 use super::plane::{Event, Fidelity, GossipContext, Plane};
-use super::{Gossip, GossipEvent, GossipOutput, Key, MembershipState, NetworkId, Peer, Transport};
+use super::{Gossip, GossipEvent, GossipOutput, Key, NetworkId, Peer, Transport};
 use crate::engine::{Duration, Kernel, Limits, QueueKind, Seed, Stream, Time};
 use std::sync::Arc;
 

@@ -4,7 +4,7 @@ use super::members::Member;
 use super::network_membership::NetworkMembership;
 use super::records::{Record, Table};
 use super::{NetworkId, Peer};
-use crate::engine::{Duration, Time};
+use crate::engine::Duration;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
@@ -125,7 +125,8 @@ pub struct MembershipState {
 
 impl MembershipState {
     /// The state of a converged cluster in which all `peers` are on all `networks`.
-    pub(crate) fn converged(now: Time, peers: &[Peer], networks: &[NetworkId]) -> MembershipState {
+    #[cfg(feature = "internals")]
+    pub(crate) fn converged(now: crate::engine::Time, peers: &[Peer], networks: &[NetworkId]) -> MembershipState {
         let mut peers = peers.to_vec();
         peers.sort_unstable();
         let membership: Arc<Vec<_>> =

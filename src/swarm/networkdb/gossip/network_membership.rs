@@ -169,6 +169,7 @@ impl<V: Clone> Gossip<V> {
     }
 
     /// Whether this node is on the network.
+    #[cfg(test)]
     pub fn attends(&self, network: NetworkId) -> bool {
         self.networks.get(&network).is_some_and(|network| network.joined.is_some())
     }

@@ -202,11 +202,6 @@ impl<V: Clone> Gossip<V> {
         self.leaving.is_some()
     }
 
-    /// Whether the machine is asleep.
-    pub fn is_asleep(&self) -> bool {
-        self.asleep
-    }
-
     /// Ends sleep mode. The periodic activities resume at random phases, as if they had never stopped.
     pub fn rouse(&mut self, now: Time) {
         if !self.asleep || self.leaving.is_some() {

@@ -4,7 +4,7 @@
 //! it is due, reports [changes](Plane::disturbed) of hosts or links, and collects the machines' [events](Plane::heard).
 
 use super::timing::PROBE_INTERVAL;
-use super::{Gossip, GossipEvent, GossipOutput, MembershipState, Packet, Peer, Transport, settled};
+use super::{Gossip, GossipEvent, GossipOutput, Packet, Peer, Transport, settled};
 use crate::engine::{Duration, Stream, Time};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -128,11 +128,12 @@ impl<V: Clone> Plane<V> {
 
     /// Adds sleeping machines for the members of a converged cluster. `rng` should be keyed by the host and start
     /// count.
+    #[cfg(feature = "internals")]
     pub fn stand(
         &mut self,
         cx: &mut impl GossipContext<V>,
         bootstrap: &Arc<[u16]>,
-        state: &MembershipState,
+        state: &super::message::MembershipState,
         rng: impl Fn(Peer) -> Stream,
     ) {
         for member in state.members.iter() {
@@ -198,6 +199,7 @@ impl<V: Clone> Plane<V> {
     }
 
     /// Whether the machines are asleep.
+    #[cfg(feature = "internals")]
     pub fn is_asleep(&self) -> bool {
         self.asleep
     }

@@ -145,6 +145,7 @@ impl<V: Clone> Gossip<V> {
     }
 
     /// The Lamport time of a record, even if it is deleted.
+    #[cfg(test)]
     pub fn record_time(&self, network: NetworkId, owner: Peer, key: Key) -> Option<u64> {
         let joined = self.networks.get(&network)?.joined.as_ref()?;
         joined.table.get(owner, key).map(|entry| entry.time)

@@ -114,6 +114,7 @@ impl DiskKeys {
     }
 
     /// The version of the KEK in use.
+    #[cfg(test)]
     pub fn version(&self) -> u64 {
         self.kek.version
     }

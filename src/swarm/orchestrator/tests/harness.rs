@@ -7,13 +7,14 @@ use super::specs::Image;
 use crate::engine::{Duration, Seed, Time};
 use crate::swarm::allocator::Allocator;
 use crate::swarm::component::{Ids, LeaderTimer, Outbox, Writer};
+use crate::swarm::invariants::LeaderChecks;
 use crate::swarm::object::{
     Cluster, Id, Network, NetworkKey, NetworkSpec, NodeKey, Service, ServiceKey, Task, TaskKey, TaskState,
 };
 use crate::swarm::orchestrator::{Mutant, Orchestrators, Reaper};
 use crate::swarm::scheduler::{Scheduler, Ties};
 use crate::swarm::store::{Change, ChangeReason, Event, State, Transaction};
-use crate::swarm::world::check::{LeaderChecks, change_violation};
+use crate::swarm::world::check::change_violation;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 

@@ -8,7 +8,7 @@ use crate::swarm::scheduler::{Policy, Strategy, Ties};
 /// A cluster of three nodes with four CPUs each.
 fn lab(policy: Policy, seed: u64) -> SchedulerFixture {
     let mut lab = SchedulerFixture::new(Ties::Natural);
-    lab.scheduler.set_policy(policy);
+    lab.scheduler.set_strategy(Strategy::Docker(policy));
     lab.scheduler.set_draws(Seed(seed).stream("test.random", &()));
     for name in ["n1", "n2", "n3"] {
         lab.node(name, |node| capacity(node, 4 * CPU, 64 * GIB));

@@ -177,7 +177,6 @@ impl Host {
             addr: self.addr,
             hostname: self.name.clone(),
             availability: join.availability.clone(),
-            description: self.description.clone(),
         };
         let kind = CallKind::Join(JoinCall {
             request: Arc::new(request),

@@ -33,7 +33,8 @@ pub(super) const STARTUP_TIMEOUT: Duration = Duration::from_secs(20);
 /// A timer of a role change. The numbers identify stale timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RoleTimer {
-    /// Unused; kept for compatibility. A node whose Raft join fails is restarted.
+    /// Never set. A node whose Raft join fails is restarted.
+    #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "fingerprints number the variants"))]
     Join(u64),
     /// The request to join Raft has timed out.
     JoinTimeout(u64),

@@ -7,8 +7,8 @@ use crate::tui::live::Ui;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use swarmlab::engine::Seed;
-use swarmlab::session::{JournalItem, Recording, Timeline};
+use swarmlab::internals::engine::Seed;
+use swarmlab::internals::session::{JournalItem, Recording, Timeline};
 
 const STACK: &str = "services:
   web:

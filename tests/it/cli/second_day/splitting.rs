@@ -5,8 +5,8 @@ use super::{CONTINUE, START, project};
 use crate::support::full_run;
 use crate::support::sandbox::Sandbox;
 use serde_json::Value;
-use swarmlab::engine::{Fingerprint, Seed, Stream, Time};
-use swarmlab::session::Recording;
+use swarmlab::internals::engine::{Fingerprint, Seed, Stream, Time};
+use swarmlab::internals::session::Recording;
 
 /// In these lists, `#` stands for a random digit.
 const SHELL_LINES: [&str; 12] = [

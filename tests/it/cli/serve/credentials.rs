@@ -3,7 +3,7 @@
 use super::{Server, service};
 use base64::prelude::{BASE64_URL_SAFE, Engine as _};
 use serde_json::{Value, json};
-use swarmlab::session::{Recording, Session};
+use swarmlab::internals::session::{Recording, Session};
 
 const IMAGE: &str = "registry.example.com/app";
 

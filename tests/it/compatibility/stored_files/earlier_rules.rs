@@ -3,7 +3,7 @@
 
 use crate::support::sandbox::Sandbox;
 use crate::support::{root, sample};
-use swarmlab::session::MODEL;
+use swarmlab::internals::session::MODEL;
 
 fn attempts(release: &str, name: &str) -> Sandbox {
     let sandbox = Sandbox::empty(&format!("attempts-{release}-{name}"));

@@ -4,7 +4,7 @@ use crate::support::root;
 use crate::support::sandbox::Sandbox;
 use serde_json::{Value, json};
 use swarmlab::Browser;
-use swarmlab::lesson::progress::{Progress, State};
+use swarmlab::internals::lesson::progress::{Progress, State};
 
 fn with_data(release: &str, name: &str) -> Sandbox {
     let sandbox = Sandbox::empty(name);
@@ -68,7 +68,7 @@ fn a_record_file_of_an_earlier_release_resumes_and_is_remembered() {
 fn a_file_that_an_earlier_release_left_behind_catches_up() {
     let sandbox = with_data("dde44de", "saved-behind");
     let finished = sandbox.read("data/swarmlab/lessons/incident-2.rec");
-    let mut behind = swarmlab::session::Recording::parse(&finished).unwrap();
+    let mut behind = swarmlab::internals::session::Recording::parse(&finished).unwrap();
     let kept = behind.inputs.len() - 6;
     (behind.end, behind.fingerprint) = (behind.inputs[kept].at, None);
     std::sync::Arc::make_mut(&mut behind.inputs).truncate(kept);

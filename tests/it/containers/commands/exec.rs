@@ -1,7 +1,7 @@
 //! `docker exec`.
 
 use super::*;
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 
 #[test]
 fn options_work_or_are_reported() {

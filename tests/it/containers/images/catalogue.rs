@@ -1,8 +1,8 @@
 //! Ports, tags and the schema of catalogue images.
 
 use super::*;
-use swarmlab::scenario::run::Options;
-use swarmlab::scenario::{Plan, built_in_images};
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::scenario::{Scenario, built_in_images};
 
 /// curl's exit status: 0 for a page, 52 if the server speaks another protocol, 7 if the port is closed.
 fn curl(lab: &mut Lab, port: u16) -> i32 {
@@ -82,13 +82,13 @@ fn only_an_unknown_image_is_an_assumption() {
 
 #[test]
 fn a_recording_keeps_every_key_of_a_scenario() {
-    let reference = swarmlab::scenario::REFERENCE;
+    let reference = swarmlab::internals::scenario::REFERENCE;
     let images = &reference[reference.find("[images.").unwrap()..reference.find("\n[files]").unwrap()];
     let text = format!("format = 1\nname = 'keys'\nduration = '1s'\n[cluster]\nmanagers = 1\n{images}");
-    let recording = Plan::parse("keys.toml", &text).unwrap().run(&Options::default()).session.recording();
+    let recording = Scenario::parse("keys.toml", &text).unwrap().run(&RunOptions::default()).session.recording();
     let written = recording.to_text();
     assert!(written.contains("DB_PASSWORD"));
-    let read = swarmlab::session::Recording::parse(&written).unwrap();
+    let read = swarmlab::internals::session::Recording::parse(&written).unwrap();
     assert!(read.start.catalogue == recording.start.catalogue);
 }
 

@@ -1,7 +1,7 @@
 //! Registries that refuse, vanish, drop packets or are slow (control-plane.md §2.7).
 
 use super::*;
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 
 const REJECTED: &str = r#"tasks.exists(t, t.service == "web" && t.state == "rejected")"#;
 const STUCK: &str = r#"tasks.exists(t, t.service == "web" && t.state == "preparing" && t.error != "")"#;

@@ -61,7 +61,7 @@ impl Inventory {
         find_filter_keys(&root().join("src/swarm"), &mut keys);
         let (mut cluster, mut filtering) = (cluster.clone(), BTreeMap::new());
         inventory.add_flags("docker", "docker", " version", &cluster.run("m1", "docker --help").stdout);
-        let reference = swarmlab::docker::documentation();
+        let reference = swarmlab::internals::docker::documentation();
         let first_column: String =
             reference.lines().filter_map(|row| row.strip_prefix('|')?.split('|').next()).collect();
         for found in compiled(r"`docker ([a-z -]+)`").captures_iter(&first_column) {

@@ -2,8 +2,8 @@
 
 use super::{file, plan};
 use std::collections::BTreeSet;
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
 
 const SERVICE: &str = "images.web.healthcheck.interval = '1s'
 step = [{ at = '0s', run = 'docker service create -d --mode global web' }]";
@@ -19,7 +19,7 @@ measure = [
     {{ name = 'running', value = 'services[0].running' }},
 ]"#
         ));
-        let run = plan.run(&Options::default());
+        let run = plan.run(&RunOptions::default());
         assert_eq!(run.observations.faults[kind], 1, "{kind}");
         assert_eq!(run.observations.values, [Some(replaced), Some(3.0)], "{kind}");
         assert!(run.session.terminals().iter().all(|terminal| terminal.status == 0), "{:?}", run.printed);
@@ -28,7 +28,7 @@ measure = [
 
 #[test]
 fn a_crash_without_a_task_is_not_counted() {
-    let run = plan("chaos.faults = 'crash'").run(&Options::default());
+    let run = plan("chaos.faults = 'crash'").run(&RunOptions::default());
     assert!(!run.faults.is_empty());
     assert_eq!(run.observations.faults["crash"], 0);
 }
@@ -38,7 +38,7 @@ fn hosts_with_the_same_label_fail_and_recover_together() {
     let hosts =
         "host = [{ name = 'a', labels.z = '1' }, { name = 'b', labels.z = '2' }, { name = 'c', labels.z = '1' }]";
     let text = file("chaos = { faults = 'kill label', label = 'z' }").replace("workers = 2", hosts);
-    let plan = Plan::parse("test.toml", &text).unwrap();
+    let plan = Scenario::parse("test.toml", &text).unwrap();
     let faults = (0..20).flat_map(|seed| plan.faults(seed));
     let lines: BTreeSet<_> = faults.map(|fault| format!("{} / {}", fault.line, fault.recovery.unwrap().line)).collect();
     assert_eq!(Vec::from_iter(lines), ["kill a; kill c / boot a; boot c", "kill b / boot b"]);

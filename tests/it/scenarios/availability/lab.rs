@@ -1,6 +1,6 @@
 //! `swarmlab::Lab`.
 
-use swarmlab::engine::Duration;
+use swarmlab::internals::engine::Duration;
 use swarmlab::{Lab, LabError};
 
 #[test]

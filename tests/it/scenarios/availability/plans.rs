@@ -1,14 +1,14 @@
 //! Overrides, numeric measures, thresholds and `sometimes`.
 
 use super::{file, plan};
-use swarmlab::engine::{Duration, Time};
-use swarmlab::scenario::run::Options;
-use swarmlab::scenario::{Measured, Observations, Override, Plan, Scenario, ScenarioErrors, SweepRule};
+use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::scenario::{Measured, Observations, Override, Scenario, ScenarioErrors, SweepRule};
 
-fn overridden(settings: &[&str]) -> Result<Plan, ScenarioErrors> {
+fn overridden(settings: &[&str]) -> Result<Scenario, ScenarioErrors> {
     let overrides: Vec<Override> = settings.iter().map(|setting| setting.parse().unwrap()).collect();
     let text = file("[[step]]\nname = 'list'\nat = '1s'\nrun = 'hosts'");
-    Plan::parse_with("test.toml", &text, &overrides, &|_| unreachable!())
+    Scenario::parse_with("test.toml", &text, &overrides, &|_| unreachable!())
 }
 
 #[test]
@@ -17,7 +17,8 @@ fn overrides_change_keys_and_keep_line_numbers() {
     let plan = overridden(&settings).unwrap();
     assert_eq!((plan.steps[0].at.as_secs(), &*plan.steps[0].on, &plan.lines.steps[..]), (30, "w5", &[5][..]));
     assert!(plan.images.contains_key("a:1.2"));
-    assert_eq!(*Plan::parse("test.toml", &plan.document().to_string()).unwrap(), *plan);
+    let reread = Scenario::parse("test.toml", &plan.document().to_string()).unwrap();
+    assert_eq!((&reread.cluster, &reread.images, &reread.steps), (&plan.cluster, &plan.images, &plan.steps));
 }
 
 #[test]
@@ -37,19 +38,6 @@ fn an_error_in_an_override_points_at_it() {
 }
 
 #[test]
-fn a_scenario_rejects_keys_that_it_cannot_hold() {
-    for rest in [
-        "expect = [{ sometimes = 'true' }]",
-        "measure = [{ name = 'm', value = '1' }]",
-        "chaos.subset = true",
-        "measure = [{ name = 'm', until = 'true' }]\nthreshold = [{ measure = 'm', statistic = 'max', at_most = '1s' }]",
-    ] {
-        plan(rest);
-        assert!(Scenario::parse("test.toml", &file(rest)).unwrap_err().render().contains("Plan::parse"));
-    }
-}
-
-#[test]
 fn invalid_keys_are_reported_where_they_are() {
     let threshold = |keys| format!("measure = [{{ name = 'm', value = '1' }}]\nthreshold = [{{ {keys} }}]");
     for (rest, culprit) in [
@@ -61,7 +49,7 @@ fn invalid_keys_are_reported_where_they_are() {
         ("chaos.label = 'zone'", "'zone'"),
         ("step = [{ at = '1s', run = 'wait until load(\"a\").total > 0' }]", "load(\"a\")"),
     ] {
-        let errors = Plan::parse("test.toml", &file(rest)).unwrap_err();
+        let errors = Scenario::parse("test.toml", &file(rest)).unwrap_err();
         let (start, end) = errors.problems[0].span;
         assert_eq!(&errors.source[start..end], culprit);
     }
@@ -75,7 +63,7 @@ fn numeric_measures_summarise_their_period() {
         text += "value = 'truth.hosts.filter(h, h.up).size()'\n";
     }
     text += "[[measure]]\nname = 'unknown'\nvalue = 'requests.success_rate'";
-    let values = plan(&text).run(&Options::default()).observations.values;
+    let values = plan(&text).run(&RunOptions::default()).observations.values;
     assert_eq!(values, [Some(2.0), Some(2.0), Some(3.0), Some(2.4), None]);
 }
 
@@ -86,11 +74,11 @@ fn sometimes_needs_one_run_and_setup_precedes_the_steps() {
 [[expect]]\nsometimes = 'truth.hosts.exists(h, !h.up)'\n[[expect]]\nalways = 'true'",
     );
     assert_eq!((&plan.lines.sometimes[..], &plan.lines.expectations[..]), (&[6][..], &[8][..]));
-    let missed = plan.run(&Options::default()).observations;
+    let missed = plan.run(&RunOptions::default()).observations;
     plan.setup.push("pause w1".into());
-    let reached = plan.run(&Options::default()).observations;
-    assert_eq!(plan.check_sweep(&[(&[], &missed)])[0].passed, Some(false));
-    assert_eq!(plan.check_sweep(&[(&[], &missed), (&[], &reached)])[0].passed, Some(true));
+    let reached = plan.run(&RunOptions::default()).observations;
+    assert_eq!(plan.sweep_rules()[0].check(&[(&[], &missed)]).passed, Some(false));
+    assert_eq!(plan.sweep_rules()[0].check(&[(&[], &missed), (&[], &reached)]).passed, Some(true));
 }
 
 #[test]

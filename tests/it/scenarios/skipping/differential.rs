@@ -2,13 +2,13 @@
 
 use crate::support::{bundled_scenarios, cases, compiled, sample};
 use std::collections::BTreeMap;
-use swarmlab::engine::{Duration, Seed, Stream, Time};
-use swarmlab::net::HostId;
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::Options;
-use swarmlab::session::Session;
-use swarmlab::swarm::world::event::Event;
-use swarmlab::swarm::world::{World, WorldConfig};
+use swarmlab::internals::engine::{Duration, Seed, Stream, Time};
+use swarmlab::internals::net::HostId;
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::Session;
+use swarmlab::internals::swarm::world::event::Event;
+use swarmlab::internals::swarm::world::{World, WorldConfig};
 
 const SETTINGS: [&str; 2] = ["heartbeats skip", "heartbeats all"];
 
@@ -42,11 +42,11 @@ fn difference([skipping, reference]: &[Vec<String>; 2]) -> Option<String> {
 }
 
 /// Returns the number of events in each run.
-fn assert_same(name: &str, plan: &Plan, seed: Option<u64>) -> [u64; 2] {
+fn assert_same(name: &str, plan: &Scenario, seed: Option<u64>) -> [u64; 2] {
     let runs = SETTINGS.map(|setting| {
         let mut plan = plan.clone();
         plan.setup.push(setting.into());
-        plan.run(&Options { seed, ..Options::default() })
+        plan.run(&RunOptions { seed, ..RunOptions::default() })
     });
     let results = runs.each_ref().map(|run| {
         let mut lines = history(run.session.world());
@@ -106,7 +106,7 @@ fn chaos_runs_the_same() {
         within = "1m"
         eventually = 'raft.quorum && time > 670.0'
     "#;
-    let plan = Plan::parse_with("chaos.toml", text, &[], &|_| Err(String::new()))
+    let plan = Scenario::parse_with("chaos.toml", text, &[], &|_| Err(String::new()))
         .unwrap_or_else(|it| panic!("{}", it.render()));
     for seed in 1..=u64::from(cases(4)) {
         let [skipping, reference] = assert_same("chaos", &plan, Some(seed));

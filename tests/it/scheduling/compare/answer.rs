@@ -2,7 +2,7 @@
 
 use crate::support::sandbox::Sandbox;
 use serde_json::{Value, json};
-use swarmlab::report::compare::{from_json, html, text};
+use swarmlab::internals::report::compare::{from_json, html, text};
 
 /// The node has room for one task. The jobs of `alpha` run first, and `big` never fits.
 const QUEUE: &str = r#"

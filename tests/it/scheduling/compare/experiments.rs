@@ -2,7 +2,7 @@
 
 use crate::support::sandbox::Sandbox;
 use serde_json::{Value, json};
-use swarmlab::scenario::compare::{Candidate, Sample};
+use swarmlab::internals::scenario::compare::{Candidate, Sample};
 
 const SCENARIO: &str = r#"
 cluster = { managers = 1, workers = 1 }
@@ -37,7 +37,10 @@ fn column(rows: &Value, pointer: &str) -> Value {
 }
 
 fn measure(body: &str) -> Sample {
-    Candidate::new("own", Vec::new()).unwrap().measure(&super::parse(body, "").unwrap(), 1).unwrap()
+    Candidate::new("own", Vec::new())
+        .unwrap()
+        .measure_observed(&super::parse(body, "").unwrap(), 1, &mut |_| {})
+        .unwrap()
 }
 
 #[test]

@@ -5,8 +5,8 @@ use crate::support::root;
 use crate::support::sandbox::Sandbox;
 use std::collections::{BTreeMap, BTreeSet};
 use swarmlab::Lab;
-use swarmlab::scenario::ExpectationOutcome;
-use swarmlab::scenario::compare::Candidate;
+use swarmlab::internals::scenario::ExpectationOutcome;
+use swarmlab::internals::scenario::compare::Candidate;
 
 type Row = BTreeMap<String, String>;
 
@@ -66,7 +66,7 @@ fn a_score_that_reads_gpus_changes_how_many_are_allocated() {
     let plan = parse(&format!("{CLUSTER}{workload}"), "time,name,gpus\n0,small,2\n10,large,4\n").unwrap();
     let allocated = |score: &str| {
         let policy = Candidate::new("own", vec![format!("policy own = {score}")]).unwrap();
-        let sample = policy.measure(&plan, 1).unwrap();
+        let sample = policy.measure_observed(&plan, 1, &mut |_| {}).unwrap();
         let keys = ["final_generic_allocation", "generic_allocation", "unplaced_tasks"];
         keys.map(|key| sample.get(key).unwrap().round() as i64)
     };
@@ -77,7 +77,8 @@ fn a_score_that_reads_gpus_changes_how_many_are_allocated() {
 
     let misspelt =
         parse(&format!("policy.score = 'node.generic.gpus'\n{CLUSTER}{workload}"), "time,name\n0,a\n").unwrap();
-    let report = swarmlab::report::RunReport::new(&misspelt, &[], &misspelt.run(&Default::default())).to_json();
+    let report =
+        swarmlab::internals::report::RunReport::new(&misspelt, &[], &misspelt.run(&Default::default())).to_json();
     assert!(report.contains("failed_score") && report.contains("gpus"), "{report}");
 }
 

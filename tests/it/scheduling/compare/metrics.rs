@@ -1,6 +1,6 @@
 //! The metrics, on cases that can be computed by hand.
 
-use swarmlab::scenario::compare::{Candidate, Sample};
+use swarmlab::internals::scenario::compare::{Candidate, Sample};
 
 /// Two workers with 4 CPUs and 4 GiB, and two tasks that reserve 1 CPU and 2 GiB each.
 const TWO_TASKS: &str = r#"
@@ -10,12 +10,15 @@ workload = [{ name = "web", replicas = 2, cpus = 1, memory = "2g", flags = ["--p
 measure = [{ name = "recovery", from = "20s", until = 'tasks.filter(t, t.node == "w2" && t.state == "running").size() == 2' }]
 "#;
 
-fn plan(at_20s: &str) -> swarmlab::scenario::Plan {
+fn plan(at_20s: &str) -> swarmlab::internals::scenario::Scenario {
     super::parse(&format!("{TWO_TASKS}step = [{{ at = '20s', run = '{at_20s}' }}]"), "").unwrap()
 }
 
 fn measure(policy: &str, at_20s: &str) -> Sample {
-    Candidate::new(policy, vec![format!("policy {policy}")]).unwrap().measure(&plan(at_20s), 1).unwrap()
+    Candidate::new(policy, vec![format!("policy {policy}")])
+        .unwrap()
+        .measure_observed(&plan(at_20s), 1, &mut |_| {})
+        .unwrap()
 }
 
 /// Allows a 1 % error for the scheduling delay.

@@ -2,7 +2,7 @@
 
 use super::parse;
 use crate::support::root;
-use swarmlab::scenario::{ExpectationOutcome, MAX_TRACE_ROWS, Plan};
+use swarmlab::internals::scenario::{ExpectationOutcome, MAX_TRACE_ROWS, Scenario};
 
 fn commands(keys: &str, trace: &str) -> Result<Vec<String>, String> {
     let plan = parse(&format!("cluster.managers = 1\n[[workload]]\ntrace = 't.csv'\n{keys}"), trace)?;
@@ -23,7 +23,7 @@ fn a_trace_in_the_published_layout_is_replayed_with_its_departures() {
         format!("[[expect]]\nname = 'from {from}'\nfrom = '{from}'\nuntil = '{until}'\nalways = '{condition}'\n")
     });
     let read = |name: &str| Ok(std::fs::read_to_string(root().join("tests/cases/traces").join(name)).unwrap());
-    let plan = Plan::parse_with("alibaba.toml", &(example + &checks.concat()), &[], &read).unwrap();
+    let plan = Scenario::parse_with("alibaba.toml", &(example + &checks.concat()), &[], &read).unwrap();
     let host = plan.cluster.host("made-up-node-1").unwrap();
     assert_eq!((host.nano_cpus, host.memory, &*host.labels["model"]), (Some(16_000_000_000), Some(64 << 30), "T4"));
     assert!(plan.cluster.host("made-up-node-0").is_some_and(|host| host.generic.is_empty() && host.labels.is_empty()));
@@ -114,8 +114,9 @@ fn a_list_of_hosts_is_checked() {
 fn a_trace_beyond_the_limits_is_refused() {
     let error = commands("", &format!("time,name\n{}", "0\n".repeat(MAX_TRACE_ROWS + 1))).unwrap_err();
     assert!(error.contains(&format!("t.csv:{}:1: the file has more than", MAX_TRACE_ROWS + 2)), "{error}");
-    let lasting =
-        |hours| Plan::parse("t.toml", &format!("format = 1\nname = 't'\nduration = '{hours}h'\ncluster.managers = 1"));
+    let lasting = |hours| {
+        Scenario::parse("t.toml", &format!("format = 1\nname = 't'\nduration = '{hours}h'\ncluster.managers = 1"))
+    };
     assert!(lasting(400 * 24).is_ok() && lasting(400 * 24 + 1).is_err());
 }
 

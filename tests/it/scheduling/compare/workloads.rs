@@ -127,7 +127,7 @@ expect = [
     { name = "done", from = "55s", always = 'tasks.size() == 3 && tasks.all(t, t.state == "complete")' },
 ]"#;
     let run = parse(body, TRACE).unwrap().run(&Default::default());
-    assert_eq!(run.judgements, vec![swarmlab::scenario::ExpectationOutcome::Held; 2]);
+    assert_eq!(run.judgements, vec![swarmlab::internals::scenario::ExpectationOutcome::Held; 2]);
 }
 
 #[test]

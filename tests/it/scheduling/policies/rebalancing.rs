@@ -1,7 +1,7 @@
 //! The rebalancer: when it moves tasks, when it stops, and its disruption budget.
 
 use super::Cluster;
-use swarmlab::observe::{View, WorldView};
+use swarmlab::internals::observe::{View, WorldView};
 
 /// Eight replicas on one node, with Swarm's policy back in force.
 fn packed(managers: usize) -> Cluster {

@@ -8,13 +8,14 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::cell::Cell;
 use std::time::Duration;
-use swarmlab::scenario::Plan;
-use swarmlab::scenario::run::{Options, built_in_images};
-use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::keymap::Action;
-use swarmlab::tui::{self, Lab, export};
+use swarmlab::internals::scenario::Scenario;
+use swarmlab::internals::scenario::built_in_images;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::{Session, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::keymap::Action;
+use swarmlab::internals::tui::{self, Lab, export};
 
 const CREATE: &str = "docker service create -d --name web --replicas 3 --reserve-cpu 1 nginx";
 
@@ -117,7 +118,7 @@ fn a_recording_becomes_the_scenario_that_save_writes() {
     let result = sandbox.run("sweep lab.rec --seeds 1..2", "");
     assert!(result.status == Some(2) && result.stderr.contains("new NAME --from lab.rec"), "{}", result.stderr);
     sandbox.ok("new x --from lab.rec", "");
-    assert_eq!(Ok(sandbox.read("x.toml")), swarmlab::scenario::write::scenario(&recording, "x"));
+    assert_eq!(Ok(sandbox.read("x.toml")), swarmlab::internals::scenario::write::scenario(&recording, "x"));
     assert!(sandbox.ok("run x.toml", "").contains(&recording.fingerprint.unwrap().to_string()));
     assert_eq!(sandbox.run("new x --from lab.rec", "").status, Some(2));
 
@@ -143,11 +144,11 @@ fn hosts_images_and_ties_survive_the_export() {
         images.nginx = { pull = "3s" }
         workload = [{ name = "app", image = "shop/app:1", count = 2, every = "1s" }, { name = "web" }]
     "#;
-    let run = |text: &str| Plan::parse("own", text).unwrap().run(&Options::default()).session.recording();
+    let run = |text: &str| Scenario::parse("own", text).unwrap().run(&RunOptions::default()).session.recording();
     let recording = run(text);
-    let exported = run(&swarmlab::scenario::write::scenario(&recording, "own").unwrap());
+    let exported = run(&swarmlab::internals::scenario::write::scenario(&recording, "own").unwrap());
     assert_eq!(exported.fingerprint, recording.fingerprint);
     assert_eq!(exported.to_text().split("[[input]]").next(), recording.to_text().split("[[input]]").next());
     let slow = run(&format!("{text}cluster.network.latency = '50ms'"));
-    assert!(swarmlab::scenario::write::scenario(&slow, "own").is_err());
+    assert!(swarmlab::internals::scenario::write::scenario(&slow, "own").is_err());
 }

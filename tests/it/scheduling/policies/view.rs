@@ -3,14 +3,14 @@
 use crate::support::snapshot_settings;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use swarmlab::engine::Duration;
-use swarmlab::i18n::Locale;
-use swarmlab::session::{Session, Timeline};
-use swarmlab::swarm::world::WorldConfig;
-use swarmlab::tui::config::Config;
-use swarmlab::tui::keymap::{self, Action, Keymap};
-use swarmlab::tui::messages::Messages;
-use swarmlab::tui::{Lab, export};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::session::{Session, Timeline};
+use swarmlab::internals::swarm::world::WorldConfig;
+use swarmlab::internals::tui::config::Config;
+use swarmlab::internals::tui::keymap::{self, Action, Keymap};
+use swarmlab::internals::tui::messages::Messages;
+use swarmlab::internals::tui::{Lab, export};
 
 fn policy_lab(locale: Locale) -> Lab {
     let config = Config { words: Messages::for_locale(locale), ..Config::default() };
@@ -107,7 +107,7 @@ fn a_configuration_that_already_uses_the_key_keeps_it() {
 #[test]
 fn a_generic_resource_has_a_bar_on_the_nodes_that_offer_it() {
     let mut config = WorldConfig::swarm(0, 1, 2);
-    config.hosts[1].generic = swarmlab::swarm::object::Generic::parse(["gpu=4"]).unwrap();
+    config.hosts[1].generic = swarmlab::internals::swarm::object::Generic::parse(["gpu=4"]).unwrap();
     let mut lab = Lab::new(Timeline::new(Session::new(&config)), Config::default(), Vec::new());
     lab.resize(80, 24);
     run(&mut lab, "docker service create -d --name train --generic-resource gpu=3 nginx", 5);

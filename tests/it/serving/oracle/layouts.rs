@@ -6,8 +6,8 @@ use crate::drill::ids;
 use crate::support::full_run;
 use serde_json::Value;
 use std::collections::BTreeSet;
-use swarmlab::drill::{Drill, Experiment, Report};
-use swarmlab::engine::{Duration, Seed, Time};
+use swarmlab::internals::drill::{Drill, Experiment, Report};
+use swarmlab::internals::engine::{Duration, Seed, Time};
 
 fn report(drill: &Drill, experiment: &Experiment, seed: u64, max_failed_requests: Option<u64>) -> Value {
     let mut report = Report::new(drill);

@@ -3,8 +3,8 @@
 use crate::support::cases;
 use crate::support::cluster::TestCluster;
 use std::sync::LazyLock;
-use swarmlab::report::shell_word;
-use swarmlab::session::shell::FILTERS;
+use swarmlab::internals::report::shell_word;
+use swarmlab::internals::session::shell::FILTERS;
 
 const TASKS: &str = "NAME   NODE  STATE\nweb.1  w1    Running\nweb.2  w2    Shutdown\nWEB.3  w1    Running\n";
 

@@ -1,7 +1,7 @@
 //! The commands of <https://docs.docker.com/engine/swarm/swarm-tutorial/>, on hosts with the tutorial's names and address.
 
 use super::*;
-use swarmlab::swarm::world::{HostSpec, WorldConfig};
+use swarmlab::internals::swarm::world::{HostSpec, WorldConfig};
 
 #[track_caller]
 fn prints(lab: &mut TestCluster, host: &str, line: &str, part: &str, times: usize) {

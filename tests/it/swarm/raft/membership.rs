@@ -2,9 +2,9 @@
 
 use super::{WOULD_LOSE_QUORUM, store_counts};
 use crate::support::cluster::TestCluster;
-use swarmlab::engine::Duration;
-use swarmlab::observe::{View, WorldView};
-use swarmlab::swarm::world::{HostSpec, WorldConfig};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::observe::{View, WorldView};
+use swarmlab::internals::swarm::world::{HostSpec, WorldConfig};
 
 /// A swarm plus two hosts, x1 and x2, that have not joined it.
 fn with_spare_hosts(seed: u64, managers: usize, workers: usize) -> TestCluster {

@@ -3,9 +3,9 @@
 use crate::support::{full_run, parse_scenario, run_failures};
 use std::sync::Arc;
 use swarmlab::Lab;
-use swarmlab::engine::Duration;
-use swarmlab::scenario::run::{Options, run};
-use swarmlab::session::{Input, Session};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::scenario::run::RunOptions;
+use swarmlab::internals::session::{Input, Session};
 
 const STATE: &str = "docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}}'";
 
@@ -263,7 +263,7 @@ fn why_warns_against_forcing_a_new_cluster_with_autolock() {
 #[test]
 fn earlier_models_force_a_new_cluster_with_autolock() {
     let note = "note lesson: legacy-recovery";
-    let mut recording = after(3, 0, 1, note).session().recording();
+    let mut recording = Session::recording(after(3, 0, 1, note).session());
     // A typed note is recorded with a marker that disables it.
     let entry = Arc::make_mut(&mut recording.inputs).last_mut().unwrap();
     let Input::Typed { terminal, text } = &mut entry.input else { panic!("the note is the last input") };
@@ -330,7 +330,7 @@ fn an_attachment_without_a_quorum_times_out() {
 fn two_managers_can_join_at_the_same_moment() {
     let scenario = parse_scenario(include_str!("../../../chaos/two-managers-join.toml"));
     for seed in 1..=if full_run() { 1000 } else { 20 } {
-        let run = run(&scenario, &Options { seed: Some(seed), trace: false, ..Options::default() });
+        let run = scenario.run(&RunOptions { seed: Some(seed), trace: false, ..RunOptions::default() });
         assert_eq!(run_failures(&scenario, &run), Vec::<String>::new(), "seed {seed}");
     }
 }
@@ -363,7 +363,7 @@ fn workers_find_a_forced_cluster_soon_because_dead_managers_have_no_route() {
 fn only_a_replay_can_select_the_recovery_rules_of_earlier_models() {
     let mut lab = after(3, 0, 1, "note lesson: legacy-recovery");
     lab.run("partition m3 | m1 m2; wait 130s; heal; wait 50s").unwrap();
-    let replayed = Session::replay(&lab.session().recording()).unwrap().session;
+    let replayed = Session::replay(&Session::recording(lab.session())).unwrap().session;
     assert_eq!(replayed.fingerprint(), lab.session().fingerprint());
     lab.check(r#"nodes["m3"].reachability == "unreachable""#).unwrap();
 }

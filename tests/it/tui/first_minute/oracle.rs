@@ -4,9 +4,9 @@
 use crate::support::compiled;
 use regex::Captures;
 use std::sync::Arc;
-use swarmlab::engine::Duration;
-use swarmlab::observe::{Container, Service, Task, View, WorldView};
-use swarmlab::session::{CompletedCommand, Entry, Input, Session, Timeline};
+use swarmlab::internals::engine::Duration;
+use swarmlab::internals::observe::{Container, Service, Task, View, WorldView};
+use swarmlab::internals::session::{CompletedCommand, Entry, Input, Session, Timeline};
 
 /// The numbers of finished requests.
 #[derive(Clone, Copy)]

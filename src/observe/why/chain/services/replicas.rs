@@ -14,7 +14,7 @@ use crate::observe::why::chain::tasks::pending::{
 };
 use crate::observe::words::docker_name_of;
 use crate::observe::{Task, View, WorldView};
-use crate::swarm::control;
+use crate::swarm::controlapi;
 use crate::swarm::object::{self as swarm, Mode, NodeKey, NodeState, Service, TaskState};
 use crate::swarm::store::State;
 use crate::swarm::world::World;
@@ -116,7 +116,7 @@ pub(in crate::observe::why::chain) fn service_summary(history: &History<'_>, nam
     let Some(service) = manager.state.services.values().find(|service| **service.name() == *name) else {
         return Explanation::default();
     };
-    let counts = control::counts(service, &manager.state);
+    let counts = controlapi::counts(service, &manager.state);
     let (running, completed) = (counts.running_tasks, counts.completed_tasks);
     let status = match (service.job_status, service.spec.mode) {
         (Some(_), Mode::ReplicatedJob { total, .. }) => t!(why_job_status, service = name, running, completed, total),

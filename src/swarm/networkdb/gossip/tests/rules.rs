@@ -5,8 +5,8 @@ use super::super::network_membership::NetworkMembership;
 use super::super::plane::Fidelity;
 use super::super::records::{Entry, Record};
 use super::super::{
-    Body, Gossip, GossipEvent, GossipOutput, Key, MemberState, MemberUpdate, MembershipState, NetworkId, Packet, Peer,
-    Transport,
+    Gossip, GossipEvent, GossipOutput, Key, MemberState, NetworkId, Packet, Peer, Transport,
+    message::{Body, MemberUpdate, MembershipState},
 };
 use super::measure::{NET, all_see, event_times, secs, with_records};
 use crate::engine::{Duration, Seed, Time};
