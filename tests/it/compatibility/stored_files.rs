@@ -2,6 +2,7 @@
 
 mod earlier_rules;
 mod release_2a8c478;
+mod release_2c2dd41;
 mod release_2db997a;
 mod release_34df059;
 mod release_71a8730;

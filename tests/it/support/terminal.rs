@@ -117,6 +117,13 @@ impl Pty {
         self.screen.lock().expect("the lock is not poisoned").screen().alternate_screen()
     }
 
+    /// Whether the program has asked the terminal for mouse events.
+    #[cfg(target_os = "linux")]
+    pub fn reports_mouse(&self) -> bool {
+        let parser = self.screen.lock().expect("the lock is not poisoned");
+        parser.screen().mouse_protocol_mode() != vt100::MouseProtocolMode::None
+    }
+
     /// Sends a signal to the program.
     pub fn send_signal(&self, signal: &str) {
         let id = self.child.process_id().expect("a process ID").to_string();
