@@ -3,6 +3,7 @@
 
 use crate::support::sandbox::Sandbox;
 use crate::support::{root, sample};
+use std::collections::BTreeMap;
 use swarmlab::internals::session::MODEL;
 
 fn attempts(release: &str, name: &str) -> Sandbox {
@@ -155,4 +156,17 @@ fn assert_grades_need_rules(release: &str, model: &str) {
 fn an_attempt_that_ends_in_an_unmatched_answer_of_why_gets_a_remark() {
     let grade = attempts("f999f1b", "remark").grades("old-answer-unfinished.rec").remove(0);
     assert!(grade["remarks"].to_string().contains("`why`"), "{grade}");
+}
+
+/// A copy would pass in place of the attempt that its name promises, and leave that rule without a test.
+#[test]
+fn no_two_stored_attempts_are_identical() {
+    let entries = |folder| std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let releases = entries(root().join("tests/attempts")).filter(|path| path.is_dir());
+    let mut seen = BTreeMap::new();
+    for file in releases.flat_map(entries).filter(|path| path.extension().is_some_and(|extension| extension == "rec")) {
+        let original = seen.insert(std::fs::read(&file).unwrap(), file.clone());
+        assert_eq!(original, None, "{} is a copy", file.display());
+    }
+    assert!(!seen.is_empty());
 }
