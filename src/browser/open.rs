@@ -195,7 +195,7 @@ fn replay(recording: &Recording, courses: &Courses, locale: Locale) -> Result<Lo
         }
         warnings.push(Problem::new("lesson_missing", claim.id));
     }
-    let (timeline, warning) = Timeline::replay(&recording).map_err(|error| Problem::new("bad_recording", error))?;
+    let (timeline, warning) = Timeline::replay(recording).map_err(|error| Problem::new("bad_recording", error))?;
     warnings.extend(warning.map(|warning| Problem::new("replay_differs", warning)));
     Ok((timeline, None, warnings))
 }

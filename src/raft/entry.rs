@@ -39,6 +39,7 @@ pub struct ConfChange {
 
 /// What a configuration change does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(clippy::enum_variant_names, reason = "fingerprints hash these names")]
 pub enum ConfChangeKind {
     /// The member joins and votes.
     AddMember,

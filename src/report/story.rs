@@ -96,7 +96,7 @@ pub(super) fn event_log(run: &Run, verbosity: Verbosity) -> (Vec<LogEntry>, Vec<
         records.retain(|it| !(matches!(it.what, TraceEvent::Typed { .. }) && commands.repeated.contains(&it.event)));
     }
     let mut executed = commands::Executed::of(run, &records, verbosity);
-    let mut output = output(run, &commands, verbosity);
+    let mut output = output(run, commands, verbosity);
     let mut lines = Vec::new();
     for event in records.chunk_by(|a, b| a.event == b.event && a.at == b.at) {
         lines.extend(output.remove(&Some(event[0].event)).unwrap_or_default());
