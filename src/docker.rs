@@ -91,7 +91,7 @@ pub enum Input {
     Timer,
     /// Ctrl-C.
     Interrupt,
-    /// The result of [`Effect::ReadFile`].
+    /// The result of [`Action::ReadFile`].
     File {
         /// The requested path.
         path: String,

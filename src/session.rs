@@ -156,7 +156,7 @@ pub enum Stop {
 
 /// A terminal's request for a real file, from `put LOCALFILE as PATH`.
 ///
-/// A session never accesses real files: the front end reads the file and passes it to [`Session::hand_in`]. The path
+/// A session never accesses real files: the front end reads the file and passes it to [`Session::supply_input`]. The path
 /// [`TERMINAL`] requests the next line of terminal input instead, for a prompt such as that of `docker swarm unlock`,
 /// which is not echoed.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -53,7 +53,7 @@ pub struct Scenario {
     /// Image definitions in addition to the built-in catalogue.
     pub images: BTreeMap<String, ImageBehaviour>,
     /// Files to put on the hosts: the path on the host, mapped to the name of a real file, or after
-    /// [`Self::read_files`] to its content.
+    /// `Self::read_files` to its content.
     pub files: BTreeMap<String, String>,
     /// The steps, in file order.
     pub steps: Vec<Step>,

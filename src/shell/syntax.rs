@@ -70,7 +70,7 @@ pub struct Command {
     /// The arguments of `declare` and its relatives that have the form `NAME=(..)`. `words` has only their names.
     pub declared_arrays: Vec<Assignment>,
     pub redirects: Vec<Redirect>,
-    /// Syntax in it that is not modelled. See [`Grammar::defers_unsupported`](super::Grammar::defers_unsupported).
+    /// Syntax in it that is not modelled. See `Grammar::defers_unsupported`.
     pub unsupported: Option<Arc<str>>,
     /// The source of a simple command or a raw line, on one line.
     pub text: Arc<str>,
@@ -290,7 +290,7 @@ pub enum PieceKind {
 /// The subscript, the operator and the operands in `${..}`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Modifier {
-    /// As written, such as `:-` or `##`; [`LENGTH`] for `${#NAME}` and `!` for `${!NAME}`. Empty if there is none.
+    /// As written, such as `:-` or `##`; `LENGTH` for `${#NAME}` and `!` for `${!NAME}`. Empty if there is none.
     pub operator: &'static str,
     pub operands: Vec<Word>,
     pub subscript: Option<Word>,

@@ -14,7 +14,7 @@ macro_rules! labels {
     (@value $index:ident ($command:literal, $id:ident)) => { ($command, labels!(@value $index $id)) };
     (@value $index:ident $id:ident) => { signature::$id::PATTERNS[$index] };
     ($($field:ident $(: $type:ty)? = $ids:tt,)*) => {
-        /// The labels of one locale. `{}` stands for an argument: see [`fill`].
+        /// The labels of one locale. `{}` stands for an argument.
         #[derive(Debug, PartialEq, Eq)]
         pub struct Messages {
             /// The course language that goes with these labels. See also [`Messages::locale`].

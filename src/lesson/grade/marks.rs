@@ -85,7 +85,7 @@ fn quoted(text: &str) -> String {
     if text.contains([',', '"', '\n', '\r']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
 }
 
-/// Like [`attempts_json`], with the files that were skipped.
+/// The grades as JSON, with the files that were skipped.
 pub fn class_json(attempts: &[Attempt], skipped: Value) -> String {
     let predicted = |item: &super::Predicted| json!({"id": item.id, "option": item.option, "sure": item.sure, "right": item.right, "misconception": item.misconception});
     let step = |step: &super::StepGrade, attempt: &Attempt, index: usize| {

@@ -1,7 +1,7 @@
 //! The user's own files on the real machine: settings, prompt history, lesson progress and the last session.
 //!
 //! This is the only module in `session` that does file I/O, and nothing in it affects a simulation. If there is no
-//! writable home folder, nothing is saved, and [`storage_warning`] says why.
+//! writable home folder, nothing is saved, and a warning says why.
 
 mod retry;
 

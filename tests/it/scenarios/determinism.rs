@@ -66,7 +66,7 @@ check = "raft.quorum"
 
 fn scenarios() -> Vec<(String, Scenario)> {
     let shipped = sample(bundled_scenarios(), 30).map(|(path, scenario)| (path.display().to_string(), scenario));
-    shipped.chain([(storm_file(), parse_scenario(STORM).into())]).collect()
+    shipped.chain([(storm_file(), parse_scenario(STORM))]).collect()
 }
 
 /// Writes `STORM` to a file for a child process.
@@ -363,7 +363,7 @@ proptest! {
         prop_assert_eq!(&first.broken, &None);
         let reference = fingerprint(first.session.world());
         let heap = RunOptions { queue: QueueKind::Heap, trace: false, ..RunOptions::default() };
-        let mut stepper = Stepper::new(&scenario.into(), &heap);
+        let mut stepper = Stepper::new(&scenario, &heap);
         let middle = (first.session.world().env.kernel.handled() as f64 * at) as u64;
         while stepper.number() < middle && stepper.step() {}
         let copy = stepper.clone();
