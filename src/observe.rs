@@ -292,12 +292,12 @@ pub trait View {
     fn hosts(&self) -> Arc<Vec<Host>>;
     /// The actual state of the containers.
     fn containers(&self) -> Arc<Vec<Container>>;
-    /// The result of connecting to a host's port from outside the cluster: `ok`, `refused`, `timeout`, ...
+    /// The result of a request to a host's port from outside the cluster: `ok`, `refused`, `timeout`, ...
     ///
     /// # Errors
     ///
     /// Returns the reason if the result cannot be determined.
-    fn answer(&self, host: &str, port: u16) -> Result<Text, String>;
+    fn answer(&self, host: &str, port: u16, path: Option<&str>) -> Result<Text, String>;
     /// The addresses to which a name resolves inside a task.
     ///
     /// # Errors

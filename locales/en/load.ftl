@@ -10,6 +10,7 @@ load_retries = Retries:   { $retries } ({ $attempts } attempts in total)
 load_in_flight_limit = more than { $limit } requests were in flight, which is the simulator's limit, so `load` stopped sending; lower its rate or its timeout
 load_check_not_loaded = { $image } has neither curl nor wget, so its health check is assumed to pass under any load
 help_load_details =
+    expect=STATUS     accepts only this status; the default is any below 400
     rate=10..200/s    changes the rate linearly during the load
     arrivals=poisson  sends at random times, with the same mean rate
     timeout=DURATION  limits each attempt; the default is 3s

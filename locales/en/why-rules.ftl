@@ -320,6 +320,10 @@ answer_no_response_yet = no response yet
 cause_no_reply = no reply
 cause_last_hop = Result: { $outcome }. At { $location }: { $description }.
 cause_error_status = The network delivered the request, and { $server } itself answered with status { $status }.
+cause_unexpected_status = { $server } answered with status { $status }, but the load expects { $expected }.
+cause_guessed_path = { $service } answers { $path } with status { $status }. Its clients may use another path, so it is unknown whether they are served.
+next_other_path = Check the path. If this status is correct, test it with `load` and `expect={ $status }`.
+next_request_path = Request the path that its clients use, with `open` or `load`.
 cause_own_loopback_unserved = Inside a container, localhost is that container itself, not the host or another service, and nothing there listens on port { $port }.
 cause_proxy_error = { $name } answered with status { $status }: { $note }.
 cause_not_http = Port { $port } leads to port { $target } of { $service }, whose server does not speak HTTP.

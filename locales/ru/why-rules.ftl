@@ -320,6 +320,10 @@ answer_no_response_yet = ответа пока нет
 cause_no_reply = нет ответа
 cause_last_hop = Результат: { $outcome }. Место: { $location }. { $description }.
 cause_error_status = Сеть доставила запрос, и { $server } сам ответил статусом { $status }.
+cause_unexpected_status = { $server } ответил статусом { $status }, а нагрузка ожидает { $expected }.
+cause_guessed_path = { $service } отвечает на { $path } статусом { $status }. Его клиенты могут запрашивать другой путь, поэтому неизвестно, обслуживаются ли они.
+next_other_path = Проверьте путь. Если этот статус верен, проверяйте его командой `load` с `expect={ $status }`.
+next_request_path = Запросите путь, которым пользуются его клиенты, командой `open` или `load`.
 cause_own_loopback_unserved = Внутри контейнера localhost — это сам контейнер, а не хост и не другой сервис, и порт { $port } там никто не слушает.
 cause_proxy_error = { $name } ответил статусом { $status }: { $note }.
 cause_not_http = Порт { $port } ведёт на порт { $target } сервиса { $service }, но его сервер не поддерживает HTTP.

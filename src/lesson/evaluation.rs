@@ -91,8 +91,8 @@ impl View for StepView<'_> {
     fn containers(&self) -> Arc<Vec<Container>> {
         self.now.containers()
     }
-    fn answer(&self, host: &str, port: u16) -> Result<Text, String> {
-        self.now.answer(host, port)
+    fn answer(&self, host: &str, port: u16, path: Option<&str>) -> Result<Text, String> {
+        self.now.answer(host, port, path)
     }
     fn resolve(&self, client: &str, name: &str) -> Result<Text, String> {
         self.now.resolve(client, name)

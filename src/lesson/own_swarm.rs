@@ -166,8 +166,8 @@ impl View for OwnView<'_> {
         }
         containers
     }
-    fn answer(&self, host: &str, port: u16) -> Result<Text, String> {
-        WorldView(self.world).answer(host, port)
+    fn answer(&self, host: &str, port: u16, path: Option<&str>) -> Result<Text, String> {
+        WorldView(self.world).answer(host, port, path)
     }
     fn resolve(&self, client: &str, name: &str) -> Result<Text, String> {
         WorldView(self.world).resolve(client, name)

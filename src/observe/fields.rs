@@ -265,7 +265,11 @@ pub(crate) const REQUESTS: Object = Object {
     name: "request summary",
     fields: &[
         field("total", Kind::Int, "number of requests sent by `load` whose result is known"),
-        field("failed", Kind::Int, "number of requests with no response in time, or a status of 500 or above"),
+        field(
+            "failed",
+            Kind::Int,
+            "number of requests with no response in time, or a status of 400 or above (with `expect=`, any other status)",
+        ),
         field("success_rate", Kind::Double, "share of successful requests, from 0 to 1; unknown without requests"),
         field("latency_p50", Kind::Double, "median latency of successful requests, in seconds"),
         field("latency_p90", Kind::Double, "90th percentile of that latency"),

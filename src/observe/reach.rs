@@ -128,9 +128,10 @@ pub(super) fn short_id(endpoint: Endpoint) -> String {
 ///
 /// # Errors
 /// There is no such host.
-pub fn answer(world: &World, host: &str, port: u16) -> Result<Arc<str>, String> {
-    let id = world.host_named(host).ok_or_else(|| format!("there is no host {host:?}"))?;
-    Ok(super::serving::answer(world, id, port).into())
+pub fn answer(world: &World, host: &str, port: u16, path: Option<&str>) -> Result<Arc<str>, String> {
+    let host = world.host_named(host).ok_or_else(|| format!("there is no host {host:?}"))?;
+    let request = super::serving::Request { host, port, path: path.map(Arc::from) };
+    Ok(super::serving::answer(world, &request).into())
 }
 
 /// Resolves a name inside a task's container. Returns the sorted addresses, `NXDOMAIN` or `SERVFAIL`.

@@ -8,7 +8,7 @@ mod misdirection;
 pub(crate) mod overload;
 mod probes;
 
-pub(crate) use answer::{AnswerCache, answer};
+pub(crate) use answer::{AnswerCache, Request, answer, failing_probe};
 pub(crate) use external::External;
 pub(crate) use misdirection::Misdirection;
 
@@ -19,6 +19,7 @@ use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::object::{Availability, Id, PortConfig, Service};
 use crate::swarm::requests::RequestDetails;
+use crate::swarm::requests::criterion::{Criterion, FIRST_ERROR_STATUS};
 use crate::swarm::store::State;
 use crate::swarm::world::swarms::Swarm;
 use crate::swarm::world::{DaemonState, Host, Obstacle, Probe, ProbeReply, ProbeResult, Prober, RatedLink, World};
@@ -60,13 +61,14 @@ impl Target {
         }
     }
 
-    fn request(&self) -> Arc<RequestDetails> {
+    fn request(&self, criterion: Criterion) -> Arc<RequestDetails> {
         let proxy_path = Some(self.path.clone());
         Arc::new(RequestDetails {
             host: self.host.clone(),
             tls: self.gets_tls.then_some(true),
             proxy_path,
             native: true,
+            criterion,
             ..Default::default()
         })
     }
@@ -85,12 +87,24 @@ pub(crate) struct Failure {
     pub(crate) obstacle: Option<Obstacle>,
 }
 
+/// A response that shows neither that clients are served nor that they are not, such as a 404. The path of a route is
+/// only a guess at what clients request, and that of a load may be its own mistake.
+#[derive(Clone, Debug)]
+pub(crate) struct DoubtfulReply {
+    pub(crate) status: u16,
+    pub(crate) path: String,
+    /// It answered a route's probe, and not a load.
+    pub(crate) is_guess: bool,
+}
+
 /// What some probes got in the lab.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Replies {
     /// The addresses at which one was answered.
     pub(crate) answering: BTreeSet<Ipv4Addr>,
     pub(crate) failed: Vec<Failure>,
+    /// The first of the answers that is in doubt.
+    pub(crate) doubtful: Option<DoubtfulReply>,
     pub(crate) is_slow: bool,
     /// The worst link that an answered one crossed, unless all were sound.
     pub(crate) poor_link: Option<RatedLink>,
@@ -98,10 +112,19 @@ pub(crate) struct Replies {
     bypassed: Option<Obstacle>,
 }
 
+impl DoubtfulReply {
+    fn of(probe: &Probe, reply: &ProbeReply, is_guess: bool) -> Option<Self> {
+        let status = reply.status?;
+        let is_in_doubt = if is_guess { status >= FIRST_ERROR_STATUS } else { reply.has_failed() };
+        is_in_doubt.then(|| Self { status, path: probe.details.proxy_path.clone().unwrap_or("/".into()), is_guess })
+    }
+}
+
 impl Replies {
     pub(crate) fn merge(&mut self, other: Self) {
         self.answering.extend(other.answering);
         self.failed.extend(other.failed);
+        self.doubtful = self.doubtful.take().or(other.doubtful);
         self.is_slow |= other.is_slow;
         self.poor_link = self.poor_link.max(other.poor_link);
     }
@@ -205,7 +228,7 @@ impl<'a> Survey<'a> {
         let mut routes = self.unpublished_routes(service);
         for port in probes::probed_ports(service, containers) {
             for (index, target) in probes::targets(port.target, containers).into_iter().enumerate() {
-                let mut probes = self.clients(service, port, containers, &target.request());
+                let mut probes = self.clients(service, port, containers, &target.request(Criterion::ServiceWorks));
                 let published = probes.first().map_or(port.published, |probe| probe.to.1);
                 if index < MAX_FULL_ROUTES {
                     probes = probes::through_each_backend(self.world, &probes, containers);
@@ -228,7 +251,8 @@ impl<'a> Survey<'a> {
         let from = RequestSource::Container(Endpoint::new(host.id, container.id));
         let mut routes = Vec::new();
         for target in probes::targets(port, &[(host, container)]) {
-            let probe = Probe { from, to: (address, port), entry: None, details: target.request() };
+            let probe =
+                Probe { from, to: (address, port), entry: None, details: target.request(Criterion::ServiceWorks) };
             routes.push(self.route(service, None, target, vec![probe]));
         }
         routes
@@ -259,6 +283,7 @@ impl<'a> Survey<'a> {
             }
             if reply.result != ProbeResult::Failed || target.is_some_and(|target| target.is_missed_by(&reply)) {
                 replies.answering.insert(probe.to.0);
+                replies.doubtful = replies.doubtful.or_else(|| DoubtfulReply::of(&probe, &reply, target.is_some()));
                 replies.bypassed = replies.bypassed.or(reply.obstacle);
             } else {
                 replies.failed.push(Failure { probe, obstacle: reply.obstacle });

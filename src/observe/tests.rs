@@ -50,7 +50,7 @@ impl View for FixedView {
     fn containers(&self) -> Arc<Vec<Container>> {
         Arc::clone(&self.containers)
     }
-    fn answer(&self, host: &str, _port: u16) -> Result<Text, String> {
+    fn answer(&self, host: &str, _port: u16, _path: Option<&str>) -> Result<Text, String> {
         if host == "w3" { Err("there is no host \"w3\"".into()) } else { Ok("ok".into()) }
     }
     fn resolve(&self, client: &str, _name: &str) -> Result<Text, String> {

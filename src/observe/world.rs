@@ -309,8 +309,8 @@ impl View for WorldView<'_> {
         Arc::new(containers)
     }
 
-    fn answer(&self, host: &str, port: u16) -> Result<Text, String> {
-        reach::answer(self.0, host, port)
+    fn answer(&self, host: &str, port: u16, path: Option<&str>) -> Result<Text, String> {
+        reach::answer(self.0, host, port, path)
     }
 
     fn resolve(&self, client: &str, name: &str) -> Result<Text, String> {

@@ -7,6 +7,7 @@ use super::claims::negated;
 use super::evaluate::{Evaluator, Result};
 use super::syntax::{Function, Kind, Node, Operator, Range, visit_children};
 use super::value::Value;
+use crate::observe::serving::Request;
 use crate::observe::{ObjectList, Root, Text, live};
 use std::collections::BTreeMap;
 
@@ -74,16 +75,26 @@ impl Evaluator<'_> {
         live::replicas(view, service)
     }
 
-    pub(super) fn answer(&mut self, call: &Node, host: &str, port: u16) -> Result<Text> {
+    pub(super) fn answer(&mut self, call: &Node, host: &str, port: Option<&Value>, path: Option<&str>) -> Result<Text> {
+        let port = match port {
+            Some(Value::Int(port)) => u16::try_from(*port).ok(),
+            Some(Value::Uint(port)) => u16::try_from(*port).ok(),
+            _ => None,
+        };
+        let port = port.filter(|port| *port > 0).ok_or("the port must be a number from 1 to 65535")?;
+        if path.is_some_and(|path| !path.starts_with('/')) {
+            return Err("the path must start with /".into());
+        }
         if let Some((cache, world)) = &mut self.answers
             && let Some(host) = world.host_named(host)
         {
-            let next = cache.answer(world, host, port);
+            let request = Request { host, port, path: path.map(Text::from) };
+            let next = cache.answer(world, &request);
             if next == "ok" && self.thorough_calls.contains(&call.span) {
-                return Ok(cache.worst_answer(world, host, port).into());
+                return Ok(cache.worst_answer(world, &request).into());
             }
             return Ok(next.into());
         }
-        self.view()?.answer(host, port)
+        self.view()?.answer(host, port, path)
     }
 }

@@ -530,7 +530,12 @@ impl Checker<'_> {
             "spread" => (Function::Spread, !method && types.len() == 1 && all_text(&types), Type::Number),
             "answer" => {
                 let port = types.get(1).is_some_and(|ty| matches!(ty, Type::Number | Type::Any));
-                (Function::Answer, !method && types.len() == 2 && text(&types[0]) && port, Type::Text)
+                let path = types.get(2).is_none_or(text);
+                (
+                    Function::Answer,
+                    !method && matches!(types.len(), 2 | 3) && text(&types[0]) && port && path,
+                    Type::Text,
+                )
             }
             "resolve" => (Function::Resolve, !method && types.len() == 2 && all_text(&types), Type::Text),
             "usage" => (Function::Usage, !method && types.len() == 1 && all_text(&types), Type::Object(&USAGE)),

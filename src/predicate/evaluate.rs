@@ -510,13 +510,8 @@ impl<'a> Evaluator<'a> {
             Function::Live => Value::Int(i64::try_from(self.live(node, text(0)?)?).unwrap_or(i64::MAX)),
             Function::Release => Value::Text(self.release(text(0)?)?.name().into()),
             Function::Answer => {
-                let port = match args.get(1) {
-                    Some(Value::Int(port)) => u16::try_from(*port).ok(),
-                    Some(Value::Uint(port)) => u16::try_from(*port).ok(),
-                    _ => None,
-                };
-                let port = port.filter(|port| *port > 0).ok_or("the port must be a number from 1 to 65535")?;
-                Value::Text(self.answer(node, text(0)?, port)?)
+                let path = (args.len() > 2).then(|| text(2)).transpose()?;
+                Value::Text(self.answer(node, text(0)?, args.get(1), path.map(|path| &**path))?)
             }
             Function::Resolve => Value::Text(self.view()?.resolve(text(0)?, text(1)?)?),
             Function::Usage => traffic::usage(self.view()?.usage(text(0)?)?),

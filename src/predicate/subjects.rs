@@ -148,7 +148,8 @@ impl Search<'_> {
                 if &*self.text(node)? == "ok" {
                     return Some(Subject::OpenPort(port));
                 }
-                Some(Subject::FailingPort(self.text(&args[0])?, port))
+                let path = args.get(2).and_then(|path| self.text(path));
+                Some(Subject::FailingPort(self.text(&args[0])?, port, path))
             }
             Kind::Call(Function::Resolve, args) => Some(Subject::Lookup(self.text(&args[0])?, self.text(&args[1])?)),
             Kind::Index(list, name) if matches!(list.kind, Kind::Root(Root::Services)) => {

@@ -189,9 +189,9 @@ pub const FUNCTIONS: &[FunctionDoc] = &[
     ),
     doc(
         "answer",
-        "answer(HOST, PORT)",
-        "what the next external client would get: ok, error (such as status 502), refused, timeout, no route, hangs, \
-         reset or empty; a proxy is ok only if all its routes are; does not advance the load balancer",
+        "answer(HOST, PORT) or answer(HOST, PORT, PATH)",
+        "what the next external client would get: ok, error (status 400 or above), refused, timeout, no route, hangs, \
+         reset or empty; the default path is `/`, or each route of a proxy; does not advance the load balancer",
     ),
     doc(
         "resolve",

@@ -5,6 +5,7 @@
 
 pub(crate) mod activity;
 pub mod client;
+pub(crate) mod criterion;
 mod curl;
 pub mod load;
 pub mod nc;
@@ -17,6 +18,7 @@ pub mod trace;
 
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
+use criterion::Criterion;
 
 /// An HTTP request.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,10 +48,11 @@ pub(crate) struct RequestDetails {
     pub tls: Option<bool>,
     /// The client uses the server's own protocol, so that a database responds too, except on a port for browsers.
     pub native: bool,
-    /// The path of a `load` or a call. Only a proxy looks at it; other servers respond as they do for `/`.
+    /// The path of a `load`, a probe or a call. A proxy routes by it, and other servers see [`Self::server_path`].
     pub proxy_path: Option<String>,
     /// The client sends no TCP keepalives, although its program usually does.
     pub no_keepalive: bool,
+    pub criterion: Criterion,
 }
 
 impl RequestDetails {
@@ -58,6 +61,16 @@ impl RequestDetails {
         let default_port = if tls == Some(true) { 443 } else { 80 };
         let host = if port == default_port { host.to_owned() } else { format!("{host}:{port}") };
         Self { host: Some(host), tls, ..Self::default() }
+    }
+
+    /// The path that a server other than a proxy looks up. A sender that accepts a 404 needs none but `/`.
+    pub(crate) fn server_path(&self) -> &str {
+        self.proxy_path.as_deref().filter(|_| self.criterion != Criterion::ServiceWorks).unwrap_or("/")
+    }
+
+    /// The request of a load or a probe that has these details.
+    pub(crate) fn http_request(&self) -> HttpRequest {
+        HttpRequest { path: self.server_path().to_owned(), ..HttpRequest::default() }
     }
 
     /// Adds a header that is given as `Name: value`.

@@ -161,6 +161,8 @@ pub(crate) struct Rules {
     pub scaling_keeps_failed_release: bool,
     /// A `load` in the foreground sends no more requests after Ctrl-C.
     pub interrupts_stop_loads: bool,
+    /// A status from 400 to 499 is a failure for `load` and `answer`, and a web server's files decide their status.
+    pub client_errors_fail: bool,
 }
 
 impl Default for Rules {
@@ -245,9 +247,12 @@ impl Rules {
         slow_disks_stay_full: true,
         scaling_keeps_failed_release: true,
         interrupts_stop_loads: true,
+        client_errors_fail: true,
     };
 
-    const MODEL_1_11: Self = Self::CURRENT.before_model_1_12();
+    const MODEL_1_12: Self = Self { client_errors_fail: false, ..Self::CURRENT };
+
+    const MODEL_1_11: Self = Self::MODEL_1_12.before_model_1_12();
 
     pub(crate) const MODEL_1_10: Self = Self {
         raft_log_is_preallocated: false,
@@ -369,6 +374,7 @@ impl Rules {
             "1.9" => Self::MODEL_1_9,
             "1.10" => Self::MODEL_1_10,
             "1.11" => Self::MODEL_1_11,
+            "1.12" => Self::MODEL_1_12,
             _ => Self::CURRENT,
         }
     }

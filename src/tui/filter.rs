@@ -65,8 +65,8 @@ impl View for SingleObjectView<'_> {
     fn containers(&self) -> Arc<Vec<Container>> {
         self.world.containers()
     }
-    fn answer(&self, host: &str, port: u16) -> Result<Text, String> {
-        self.world.answer(host, port)
+    fn answer(&self, host: &str, port: u16, path: Option<&str>) -> Result<Text, String> {
+        self.world.answer(host, port, path)
     }
     fn resolve(&self, client: &str, name: &str) -> Result<Text, String> {
         self.world.resolve(client, name)

@@ -1,7 +1,6 @@
 //! The successful and failed requests over time, for the timeline.
 
 use crate::engine::{Duration, Time};
-use crate::swarm::network::connection::Outcome;
 use crate::swarm::world::World;
 
 /// The finished requests that were sent in one period.
@@ -28,7 +27,7 @@ pub(super) fn outcomes(world: &World) -> Vec<Outcomes> {
     let is_in_load = |at: Time| table.loads().map(|load| load.span()).any(|(from, to)| (from..=to).contains(&at));
     let traces = table.recent_traces().filter(|request| !request.for_another && !is_in_load(request.begun));
     let single = traces.map(|request| {
-        let is_served = request.outcome.as_ref().is_some_and(Outcome::is_success);
+        let is_served = request.has_succeeded();
         Outcomes {
             from: request.begun,
             to: request.begun,

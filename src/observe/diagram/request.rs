@@ -56,7 +56,7 @@ enum StopKind {
 }
 
 pub(crate) fn succeeded(trace: &RequestTrace) -> bool {
-    trace.outcome.as_ref().is_some_and(Outcome::is_success)
+    trace.has_succeeded()
 }
 
 /// The host and port that a request is addressed to, if it is addressed to a host.

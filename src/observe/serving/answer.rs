@@ -7,18 +7,56 @@ use crate::swarm::daemon::engine::Container;
 use crate::swarm::network::path::{PacketOutcome, RequestSource};
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::activity::Ending;
+use crate::swarm::requests::criterion::Criterion;
 use crate::swarm::world::dataplane::follow;
-use crate::swarm::world::{Footprint, Host, Probe, ProbeResult, Prober, World, packet_word};
+use crate::swarm::world::{Footprint, Host, Probe, Prober, World, packet_word};
 use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 /// Maximum number of predictions for one port. Searching more would cost as much as a probe.
 const MAX_PREDICTIONS: usize = 512;
 
-/// The [name](crate::swarm::network::connection::Outcome::word) of what the next client would get at a host's port.
-/// A proxy gets a request on each of its routes, and the first failure counts.
-pub(crate) fn answer(world: &World, host: HostId, port: u16) -> &'static str {
-    predict(world, host, port, &mut Prober::new(world)).under_load(world)
+/// The arguments of `answer`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Request {
+    pub(crate) host: HostId,
+    pub(crate) port: u16,
+    /// Without a path, a proxy gets a request on each of its routes, and another server one for `/`.
+    pub(crate) path: Option<Arc<str>>,
+}
+
+impl Request {
+    /// What to request from the server that accepted the connection on a port of its container.
+    pub(super) fn targets(&self, port: u16, server: (&Host, &Container)) -> Vec<Target> {
+        match &self.path {
+            Some(path) => probes::targets_at(port, &[server], path),
+            None => probes::targets(port, &[server]),
+        }
+    }
+
+    pub(super) fn probe(&self, world: &World, target: &Target) -> Probe {
+        let details = target.request(Criterion::of_user(None, &world.env.rules));
+        Probe { from: RequestSource::Outside, to: self.address(world), entry: None, details }
+    }
+
+    fn address(&self, world: &World) -> (Ipv4Addr, u16) {
+        (world.host(self.host).interface, self.port)
+    }
+
+    pub(super) fn first_packet(&self, world: &World) -> PacketOutcome {
+        follow(world.hosts(), &world.env, RequestSource::Outside, self.address(world), None, false).0
+    }
+}
+
+/// The [name](Criterion::word) of what the next client would get. Of several requests, the first failure counts.
+pub(crate) fn answer(world: &World, request: &Request) -> &'static str {
+    predict(world, request, &mut Prober::new(world)).under_load(world)
+}
+
+/// The request that makes [`answer`] fail, if a server has accepted its connection.
+pub(crate) fn failing_probe(world: &World, request: &Request) -> Option<Probe> {
+    predict(world, request, &mut Prober::new(world)).failed
 }
 
 /// What a client would get from idle servers.
@@ -27,6 +65,7 @@ struct Prediction {
     /// The servers of each route that responded.
     servers: Vec<Vec<Endpoint>>,
     outcome: &'static str,
+    failed: Option<Probe>,
 }
 
 impl Prediction {
@@ -41,20 +80,19 @@ impl Prediction {
     }
 }
 
-fn predict(world: &World, host: HostId, port: u16, prober: &mut Prober<'_>) -> Prediction {
-    let from = RequestSource::Outside;
-    let to = (world.host(host).interface, port);
-    let (packet, _) = follow(world.hosts(), &world.env, from, to, None, false);
-    let mut prediction = Prediction { servers: Vec::new(), outcome: packet_word(packet) };
+fn predict(world: &World, request: &Request, prober: &mut Prober<'_>) -> Prediction {
+    let packet = request.first_packet(world);
+    let mut prediction = Prediction { servers: Vec::new(), outcome: packet_word(packet), failed: None };
     let Some((server, port)) = server_to_probe(world, packet) else {
         prober.footprint = None;
         return prediction;
     };
-    for target in probes::targets(port, &[server]) {
-        let probe = Probe { from, to, entry: None, details: target.request() };
+    for target in request.targets(port, server) {
+        let probe = request.probe(world, &target);
         let reply = prober.send(&probe);
-        if reply.result == ProbeResult::Failed && !target.is_missed_by(&reply) {
+        if reply.has_failed() && !target.is_missed_by(&reply) {
             prediction.outcome = reply.outcome;
+            prediction.failed = Some(probe);
             break;
         }
         prediction.servers.push(reply.servers);
@@ -102,7 +140,7 @@ fn misdirection_in(
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AnswerCache {
     routes_revision: Option<u64>,
-    ports: BTreeMap<(HostId, u16), Port>,
+    ports: BTreeMap<Request, Port>,
     backends: Backends,
 }
 
@@ -117,7 +155,7 @@ struct Port {
 }
 
 impl Port {
-    fn answer(&mut self, world: &World, host: HostId, port: u16) -> &'static str {
+    fn answer(&mut self, world: &World, request: &Request) -> &'static str {
         let mut order = (self.last_used..self.predictions.len()).chain(0..self.last_used);
         if let Some(index) = order.find(|index| self.predictions[*index].0.matches(world)) {
             self.last_used = index;
@@ -125,7 +163,7 @@ impl Port {
         }
         let mut prober = Prober::new(world);
         prober.footprint = Some(Footprint::new(world));
-        let prediction = predict(world, host, port, &mut prober);
+        let prediction = predict(world, request, &mut prober);
         let answer = prediction.under_load(world);
         if let Some(footprint) = prober.footprint.filter(|footprint| footprint.matches(world)) {
             if self.predictions.len() == MAX_PREDICTIONS {
@@ -150,17 +188,17 @@ impl AnswerCache {
     }
 
     /// The same as [`answer`].
-    pub(crate) fn answer(&mut self, world: &World, host: HostId, port: u16) -> &'static str {
-        let known = self.ports.entry((host, port)).or_default();
-        let answer = known.answer(world, host, port);
+    pub(crate) fn answer(&mut self, world: &World, request: &Request) -> &'static str {
+        let known = self.ports.entry(request.clone()).or_default();
+        let answer = known.answer(world, request);
         known.read = Some(answer);
         answer
     }
 
     /// What the least lucky client would get at a port whose next client is served.
-    pub(crate) fn worst_answer(&mut self, world: &World, host: HostId, port: u16) -> &'static str {
-        let known = self.ports.entry((host, port)).or_default();
-        known.worst.get_or_insert_with(|| self.backends.first_failure(world, host, port).unwrap_or("ok"))
+    pub(crate) fn worst_answer(&mut self, world: &World, request: &Request) -> &'static str {
+        let known = self.ports.entry(request.clone()).or_default();
+        known.worst.get_or_insert_with(|| self.backends.first_failure(world, request).unwrap_or("ok"))
     }
 
     /// Whether the routes, or an answer that the last evaluation read, differ from what they were then.
@@ -169,6 +207,6 @@ impl AnswerCache {
             return true;
         }
         let mut ports = self.ports.iter_mut();
-        ports.any(|(&(host, port), known)| known.read.is_some_and(|read| read != known.answer(world, host, port)))
+        ports.any(|(request, known)| known.read.is_some_and(|read| read != known.answer(world, request)))
     }
 }

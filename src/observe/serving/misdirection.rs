@@ -37,7 +37,7 @@ impl Misdirection {
         }
     }
 
-    /// The [name](crate::swarm::network::connection::Outcome::word) of what a browser ends up with.
+    /// The [name](crate::swarm::requests::criterion::Criterion::word) of what a browser ends up with.
     pub(super) fn outcome(&self) -> &'static str {
         match self {
             Self::ClosedRedirect(_) | Self::Unpublished(_) => "refused",

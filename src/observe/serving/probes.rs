@@ -146,6 +146,19 @@ pub(super) fn probed_ports<'s>(service: &'s Service, containers: &Containers<'_>
     ports
 }
 
+/// The requests for a path that the user has named. It goes to the host names of the routes that match most of it.
+pub(super) fn targets_at(port: u16, containers: &Containers<'_>, path: &str) -> Vec<Target> {
+    let mut targets = targets(port, containers);
+    targets.retain(|target| path.starts_with(&target.path));
+    let longest = targets.iter().map(|target| target.path.len()).max();
+    targets.retain(|target| Some(target.path.len()) == longest);
+    if targets.is_empty() {
+        targets.push(Target::root(port));
+    }
+    // The path is no guess, so a missing router is a failure.
+    targets.into_iter().map(|target| Target { path: path.to_owned(), is_exact: true, ..target }).collect()
+}
+
 /// Each route that these containers forward from one of their ports, or else `/`.
 pub(super) fn targets(port: u16, containers: &Containers<'_>) -> Vec<Target> {
     let routes = containers.iter().flat_map(|(_, container)| container.proxy_routes());

@@ -224,6 +224,7 @@ impl Assessment {
             entries.extend(probed);
         }
         entries.extend(statuses.iter().filter_map(|status| over_poor_link(cx, status)));
+        entries.extend(statuses.iter().filter_map(guessed_path));
         let level = entries.iter().map(|entry| entry.level).max().unwrap_or(Level::Healthy);
         let worst = entries
             .iter()
@@ -380,6 +381,13 @@ fn over_poor_link(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
         None => finding.after(t!(cause_requests_slow, service = status.name)).rated(Severity::Warning),
     };
     Some(Entry::new(&status.name, Topic::Request, finding))
+}
+
+/// A service has answered a path that may not be its clients' with an error.
+fn guessed_path(status: &ServiceStatus) -> Option<Entry> {
+    let reply = status.doubtful.as_ref().filter(|reply| reply.is_guess)?;
+    let cause = t!(cause_guessed_path, service = status.name, path = reply.path, status = reply.status);
+    Some(Entry::new(&status.name, Topic::Request, Finding::note(cause).advise(t!(next_request_path))))
 }
 
 /// Explains why the requests of services would fail, whether or not a client has sent one.

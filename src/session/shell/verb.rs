@@ -49,6 +49,8 @@ pub(crate) struct LoadOptions {
     pub timeout: Option<Duration>,
     pub retries: u32,
     pub backoff: Duration,
+    /// The only status that counts as a success.
+    pub expect: Option<u16>,
     /// The command ends with `&`.
     pub background: bool,
     /// It has no `for=`, and runs until it is stopped.

@@ -17,6 +17,7 @@ use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::client::{JournalEntry, Pending, PendingOperation};
+use crate::swarm::requests::criterion::Criterion;
 use crate::swarm::requests::load::{Arrivals, Omitted, Retries};
 use crate::swarm::requests::{HttpRequest, RequestDetails, programs};
 use crate::swarm::world::dataplane::NetworkAccess;
@@ -158,6 +159,7 @@ impl Session {
         let details = RequestDetails {
             native: true,
             proxy_path: Some(path.clone()),
+            criterion: Criterion::of_user(options.expect, &self.world.env.rules),
             ..RequestDetails::for_host(header, port, None)
         };
         let number = self.world.start_load(parameters, &targets, Some(id.0), client);

@@ -51,29 +51,6 @@ pub enum Outcome {
     NoName,
 }
 
-impl Outcome {
-    /// Whether the client was served. Loads, probes and views all count by this.
-    pub(crate) fn is_success(&self) -> bool {
-        matches!(self, Outcome::Answered(page) if !page.is_error())
-    }
-
-    /// The name of the outcome in conditions.
-    pub fn word(&self) -> &'static str {
-        match self {
-            Outcome::Answered(page) if !page.is_error() => "ok",
-            Outcome::Answered(_) => "error",
-            Outcome::Refused => "refused",
-            Outcome::NoRoute => "no route",
-            Outcome::Unreachable => "unreachable",
-            Outcome::GaveUp | Outcome::TimedOut => "timeout",
-            Outcome::NoAnswer => "hangs",
-            Outcome::Reset => "reset",
-            Outcome::Empty => "empty",
-            Outcome::NoName => "no name",
-        }
-    }
-}
-
 /// An HTTP response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HttpPage {
@@ -115,9 +92,9 @@ impl HttpPage {
         self.text.strip_prefix(REDIRECT_SUMMARY).filter(|_| (300..400).contains(&self.status))
     }
 
-    /// Whether the service failed: a server error, or a proxy that has no route to it.
-    pub(crate) fn is_error(&self) -> bool {
-        self.status >= 500 || (self.status == 404 && self.text == NO_ROUTER_TEXT)
+    /// Whether this is Traefik's own 404.
+    pub(crate) fn lacks_router(&self) -> bool {
+        self.status == 404 && self.text == NO_ROUTER_TEXT
     }
 
     /// Wraps text in a minimal HTML page.

@@ -1,5 +1,6 @@
 //! The routes of the latest requests and their counts at each container, for display. They never influence the simulation.
 
+use super::criterion::Criterion;
 use super::table::{OpenRequest, Stage};
 use crate::engine::{Duration, Time};
 use crate::swarm::network::connection::{Connection, Outcome};
@@ -53,13 +54,13 @@ impl Route {
         }
     }
 
-    pub(crate) fn finished(connection: &Connection, outcome: &Outcome) -> Self {
+    pub(crate) fn finished(connection: &Connection, outcome: &Outcome, criterion: Criterion) -> Self {
         match outcome {
-            Outcome::Answered(page) if page.is_error() => {
-                Self { ending: Ending::Failed(outcome.word()), ..Self::served(connection, page.by) }
+            Outcome::Answered(page) if !criterion.accepts(page) => {
+                Self { ending: Ending::Failed(criterion.word(outcome)), ..Self::served(connection, page.by) }
             }
             Outcome::Answered(page) => Self::served(connection, page.by),
-            _ => Self::failed(connection, outcome.word()),
+            _ => Self::failed(connection, criterion.word(outcome)),
         }
     }
 

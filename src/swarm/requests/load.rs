@@ -14,7 +14,7 @@ use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use balancer::{Balancer, HealthChange};
 use stats::RequestResult;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -97,6 +97,8 @@ pub struct Load {
     pub(crate) balancer: Option<Balancer>,
     pub(crate) stats: RequestStats,
     served_by: BTreeMap<Endpoint, u64>,
+    /// A revision of the routes, and the backends that were found to have the page at that revision.
+    pub(crate) has_page: (u64, BTreeSet<Endpoint>),
     outages: Vec<Outage>,
     /// The ID of the last failed request.
     pub(crate) last_failed: Option<u64>,
@@ -133,6 +135,7 @@ impl Load {
             balancer: (targets.len() > 1).then(|| Balancer::new(targets, now)),
             stats: RequestStats::default(),
             served_by: BTreeMap::new(),
+            has_page: Default::default(),
             outages: Vec::new(),
             last_failed: None,
             access_log: Vec::new(),

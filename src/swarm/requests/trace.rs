@@ -1,5 +1,6 @@
 //! Traces of requests, both finished and in flight.
 
+use super::criterion::Criterion;
 use super::table::{OpenRequest, RequestOrigin, RequestTable};
 use crate::engine::{Duration, Time};
 use crate::swarm::network::connection::Outcome;
@@ -54,6 +55,18 @@ pub struct RequestTrace {
     pub outcome: Option<Outcome>,
     /// The total duration, or the time elapsed so far.
     pub took: Duration,
+    pub(crate) criterion: Criterion,
+}
+
+impl RequestTrace {
+    /// Whether it has ended with a response that its sender accepts.
+    pub(crate) fn has_succeeded(&self) -> bool {
+        self.outcome.as_ref().is_some_and(|outcome| self.criterion.is_met_by(outcome))
+    }
+
+    pub(crate) fn has_failed(&self) -> bool {
+        self.outcome.is_some() && !self.has_succeeded()
+    }
 }
 
 /// A trace as the table holds it. Rendering hops costs more than the request, so they stay messages until they are read.
@@ -90,6 +103,7 @@ impl OpenRequest {
             for_another: matches!(self.origin, RequestOrigin::Program(..)),
             outcome,
             took: now - connection.begun,
+            criterion: self.details.criterion,
         };
         let timeout = deadline.map(|deadline| deadline - connection.begun);
         StoredTrace { timeout, ..StoredTrace::new(summary, connection.paths, self.load_request) }

@@ -12,13 +12,14 @@ use super::{ClientEvent, RequestOrigin, World};
 use crate::engine::limits::MAX_REQUESTS_IN_FLIGHT;
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
-use crate::swarm::daemon::engine::access_log::{AccessLogEntry, HttpRequest, MAX_ACCESS_LOG_ENTRIES};
+use crate::swarm::daemon::engine::access_log::{AccessLogEntry, MAX_ACCESS_LOG_ENTRIES, has_page};
 use crate::swarm::network::connection::{Connection, Outcome};
 use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::PacketOutcome;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::activity::{BackendName, Route};
 use crate::swarm::requests::client::Network;
+use crate::swarm::requests::criterion::Criterion;
 use crate::swarm::requests::load::Attempt;
 use crate::swarm::requests::load::balancer::{CHECK_INTERVAL, Probe};
 use crate::swarm::requests::table::OpenRequest;
@@ -167,12 +168,13 @@ impl World {
         let mut queues = false;
         if let PacketOutcome::Taken { by: backend, seen: source_address, port, .. } = sent.outcome
             && !last
+            && let is_accepted = self.accepts_plain_page(number, backend)
             && let Some(container) = self.hosts[backend.host.index()].engine.containers.get(&backend.container)
         {
             queues = container.contents.server.cpu.queues();
             let latency = sent.handshake_rtt + sent.request_rtt + processing_time(&container.behaviour, rng);
             let is_rejected = self.env.rules.requests_decide_serving && container.rejects_browsers(to.1, port);
-            let is_certain = sent.lossy_links.is_empty() && !is_rejected;
+            let is_certain = sent.lossy_links.is_empty() && !is_rejected && is_accepted;
             if !queues && is_certain && responds_alone(container, sent.bottleneck) && latency <= timeout {
                 if let Some(load) = self.env.asking.loads.get_mut(&number) {
                     load.record_success(
@@ -190,7 +192,33 @@ impl World {
         }
         let Some(details) = self.env.asking.loads.get(&number).map(|load| load.details.clone()) else { return };
         let open = OpenRequest::new(connection, RequestOrigin::Load(number));
-        self.track_sent_request(OpenRequest { details, attempt, traced: !queues, ..open }, sent);
+        let request = Arc::new(details.http_request());
+        self.track_sent_request(OpenRequest { request, details, attempt, traced: !queues, ..open }, sent);
+    }
+
+    /// Whether a load accepts what a backend responds by itself. Looking up a file would cost as much as the rest of a
+    /// request, so a page that was found is remembered until the routes change.
+    fn accepts_plain_page(&mut self, number: u32, backend: Endpoint) -> bool {
+        let revision = self.routes_revision();
+        let Some(load) = self.env.asking.loads.get_mut(&number) else { return false };
+        let criterion = load.details.criterion;
+        if criterion == Criterion::ServiceWorks {
+            return true;
+        }
+        if load.has_page.0 != revision {
+            load.has_page = (revision, Default::default());
+        }
+        if load.has_page.1.contains(&backend) {
+            return true;
+        }
+        let host = &self.hosts[backend.host.index()];
+        let Some(container) = host.engine.containers.get(&backend.container) else { return false };
+        let is_accepted =
+            criterion.accepts_status(200) && has_page(container, &host.engine.paths, load.details.server_path());
+        if is_accepted {
+            load.has_page.1.insert(backend);
+        }
+        is_accepted
     }
 
     /// Notes a finished request for display, with the name of its backend.
@@ -219,8 +247,9 @@ impl World {
     ) {
         let (now, seed, first_sent) = (self.now(), self.env.seed, sent - attempt.delay);
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
+        let criterion = load.details.criterion;
         if let Outcome::Answered(response) = outcome
-            && !response.is_error()
+            && criterion.accepts(response)
         {
             load.record_success(response.by, (first_sent, now - first_sent), &mut self.env.asking.traffic);
             return self.finish_load_if_done(number);
@@ -231,7 +260,7 @@ impl World {
                 load.last_failed = load.last_failed.max(trace);
                 self.env.kernel.schedule(at, Event::Client(number));
             }
-            None => self.record_load_failure(number, (attempt, first_sent), outcome.word(), trace),
+            None => self.record_load_failure(number, (attempt, first_sent), criterion.word(outcome), trace),
         }
     }
 
@@ -262,7 +291,7 @@ impl World {
 
     fn write_access_logs(&mut self, number: u32) {
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
-        let http_request = Arc::<HttpRequest>::default();
+        let http_request = Arc::new(load.details.http_request());
         let mut batches: Vec<(Endpoint, Vec<(Time, Ipv4Addr)>)> = Vec::new();
         let mut batch_of = BTreeMap::new();
         for (at, server, from) in std::mem::take(&mut load.access_log) {

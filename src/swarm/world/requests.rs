@@ -35,6 +35,7 @@ use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::RequestDetails;
 use crate::swarm::requests::activity::Route;
 use crate::swarm::requests::client::JournalEntry;
+use crate::swarm::requests::criterion::Criterion;
 use crate::swarm::requests::programs::Url;
 use crate::swarm::requests::table::{OpenRequest, RequestOrigin, Stage};
 use crate::swarm::requests::trace::{RequestTrace, StoredTrace, Target};
@@ -151,6 +152,7 @@ impl World {
             for_another: is_subrequest,
             outcome: Some(Outcome::NoName),
             took: Duration::ZERO,
+            criterion: Criterion::default(),
         };
         let load_request = origin.and_then(|origin| self.env.asking.load_request(number, origin));
         self.env.asking.record_trace(StoredTrace::new(trace, vec![vec![step]], load_request));
@@ -411,7 +413,9 @@ impl World {
         for (at, (url, result)) in behaviour.asks().zip(results).enumerate() {
             let (name, _) = host_and_port(url);
             match result {
-                Outcome::Answered(page) if !page.is_error() => text += &format!("; {name}: {}", page.text),
+                Outcome::Answered(page) if Criterion::ServiceWorks.accepts(page) => {
+                    text += &format!("; {name}: {}", page.text)
+                }
                 failed => {
                     if at < behaviour.calls.len() && !behaviour.breaks {
                         status = 500;
@@ -522,7 +526,7 @@ impl World {
         self.env.forwards.remove(&number);
         let (started, now) = (open.connection.begun, self.now());
         let latency = now - started;
-        let served = outcome.is_success();
+        let served = open.details.criterion.is_met_by(&outcome);
         let keeps_trace = match open.origin {
             RequestOrigin::Load(load) if !open.traced => {
                 !served && self.env.asking.loads.get_mut(&load).is_some_and(|load| load.samples_failure(now))
@@ -531,7 +535,7 @@ impl World {
         };
         if !open.connection.unlisted {
             let is_subrequest = matches!(open.origin, RequestOrigin::Program(..));
-            let mut route = Route::finished(&open.connection, &outcome);
+            let mut route = Route::finished(&open.connection, &outcome, open.details.criterion);
             route.backend = self.env.asking.first_server(open.connection.entry, &open.subrequests).or(route.backend);
             self.record_route(route, is_subrequest);
         }

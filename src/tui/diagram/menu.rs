@@ -305,8 +305,7 @@ impl<'a> Builder<'a> {
             self.add(Explain, &t!(diagram_why_request), "why request".into());
         }
         let dropped = table.open.iter().rfind(|(_, open)| !open.connection.unlisted && open.dropped().is_some());
-        let failed =
-            table.recent_traces().rfind(|trace| trace.outcome.as_ref().is_some_and(|outcome| outcome.word() != "ok"));
+        let failed = table.recent_traces().rfind(|trace| trace.has_failed());
         if let Some(number) = failed.map(|trace| trace.number).or(dropped.map(|(number, _)| *number)) {
             self.add(Explain, &t!(diagram_why_failed), format!("why request {number}"));
         }

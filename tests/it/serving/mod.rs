@@ -5,4 +5,5 @@ mod data;
 mod drills;
 mod oracle;
 mod stacks;
+mod statuses;
 mod watched;

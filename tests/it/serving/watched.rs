@@ -110,7 +110,7 @@ fn a_watched_answer_equals_a_fresh_one() {
                 if std::mem::replace(&mut stamp, view.stamp(Root::Reach)) == stamp {
                     return true;
                 }
-                let fresh = view.answer("w1", 80).unwrap();
+                let fresh = view.answer("w1", 80, None).unwrap();
                 for (word, watcher) in &mut watchers {
                     let holds = *watcher.judge(&view).0 == Verdict::True;
                     assert_eq!(holds, *fresh == **word, "seed {seed} at {}: {front}; {image}; {fault}", view.now());

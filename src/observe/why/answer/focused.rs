@@ -4,6 +4,7 @@ use super::arrangement::Answer;
 use super::diagnosis::subject_findings;
 use super::overview;
 use crate::i18n::t;
+use crate::observe::serving::{Request, failing_probe};
 use crate::observe::why::assessment::{self, Assessment, Tone};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::{Error, Explanation, Line};
@@ -140,7 +141,10 @@ fn findings(cx: &Context<'_>, assessment: &Assessment, subject: &Subject) -> Opt
             let trace = cx.focus.last_failure(cx.world, step.as_deref())?;
             (format!("request {}", trace.number), of_request(cx, &trace))
         }
-        Subject::FailingPort(host, port) => (publisher_name(cx, *port), of_port(cx, assessment, host, *port)?),
+        Subject::FailingPort(host, port, path) => {
+            let request = Request { host: cx.world.host_named(host)?, port: *port, path: path.clone() };
+            (publisher_name(cx, *port), of_port(cx, assessment, &request)?)
+        }
         Subject::OpenPort(port) => (publisher_name(cx, *port), vec![obeyed::published_port(cx, *port)?]),
         Subject::Lookup(task, name) => (task.to_string(), vec![of_lookup(cx, task, name)?]),
     })
@@ -262,15 +266,18 @@ fn of_request(cx: &Context<'_>, trace: &RequestTrace) -> Vec<Finding> {
     findings
 }
 
-fn of_port(cx: &Context<'_>, assessment: &Assessment, host: &str, port: u16) -> Option<Vec<Finding>> {
+fn of_port(cx: &Context<'_>, assessment: &Assessment, request: &Request) -> Option<Vec<Finding>> {
+    let port = request.port;
     let service = ports::publisher(cx, port).map(|(service, _)| service);
-    let address = cx.world.host(cx.world.host_named(host)?).interface;
+    let address = cx.world.host(request.host).interface;
     let details = Arc::new(RequestDetails { native: true, ..RequestDetails::default() });
-    let probe = Probe { from: RequestSource::Outside, to: (address, port), entry: None, details };
-    // The survey knows a proxy's routes and every backend, whereas one probe tries `/` on one of them.
+    let plain = Probe { from: RequestSource::Outside, to: (address, port), entry: None, details };
+    let probe = failing_probe(cx.world, request).unwrap_or(plain);
+    // The survey knows a proxy's routes and every backend, whereas one probe tries one of them.
     let statuses = assessment.statuses.iter().filter(|status| service.is_some_and(|own| *own.name() == status.name));
     let surveyed = assessment::probe_failures(cx, statuses).pop().map(|entry| entry.finding);
-    let finding = surveyed.or_else(|| assessment::explain_probe(cx, &probe))?;
+    let own = || assessment::explain_probe(cx, &probe);
+    let finding = if request.path.is_some() { own().or(surveyed) } else { surveyed.or_else(own) }?;
     // A task that is on its way explains less than an error that keeps a service behind it down.
     let is_passing = is_symptom(&finding)
         || assessment

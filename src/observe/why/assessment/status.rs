@@ -2,7 +2,7 @@
 
 use crate::net::{HostId, Quality};
 use crate::observe::needs;
-use crate::observe::serving::{self, Containers, Misdirection, Replies, RouteResult, Survey};
+use crate::observe::serving::{self, Containers, DoubtfulReply, Misdirection, Replies, RouteResult, Survey};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::rules::requests::timeout;
 use crate::observe::why::rules::services::service;
@@ -46,6 +46,8 @@ pub(in crate::observe::why) struct ServiceStatus {
     /// A link on which its requests time out, although a patient client may get through.
     pub(super) failing_link: Option<(HostId, HostId)>,
     pub(super) failed_probe: Option<Probe>,
+    /// It keeps the verdict from saying that the service is serving.
+    pub(super) doubtful: Option<DoubtfulReply>,
     pub(super) misdirection: Option<Misdirection>,
 }
 
@@ -110,7 +112,7 @@ fn status(cx: &Context<'_>, survey: &mut Survey<'_>, service: &Service) -> Optio
         traffic.answering.clear();
     }
     traffic.merge(replies);
-    let Replies { answering, failed, is_slow, poor_link, .. } = traffic;
+    let Replies { answering, failed, doubtful, is_slow, poor_link, .. } = traffic;
     let failing_link = match poor_link {
         Some((quality, ends)) if quality >= Quality::TooLossy => Some(ends),
         Some(_) => timeout::of_service(cx, service),
@@ -144,6 +146,7 @@ fn status(cx: &Context<'_>, survey: &mut Survey<'_>, service: &Service) -> Optio
         restarts: service::restart_loop(cx, service),
         failing_nodes,
         failed_probe: failed.into_iter().next().map(|failure| failure.probe),
+        doubtful,
         misdirection,
     })
 }

@@ -52,6 +52,35 @@ impl Verdict {
     }
 
     pub(super) fn of_services(cx: &Context<'_>, statuses: &[ServiceStatus]) -> Self {
+        Self::of_serving(cx, statuses).with_doubts(statuses)
+    }
+
+    /// Replaces "serving" with the status of a [doubtful reply](crate::observe::serving::DoubtfulReply). "Partly serving"
+    /// stays if some service is certain to serve.
+    fn with_doubts(mut self, statuses: &[ServiceStatus]) -> Self {
+        let mut answering = statuses.iter().filter(|status| answers(status));
+        let Some((service, reply)) = answering.clone().find_map(|own| Some((&own.name, own.doubtful.as_ref()?))) else {
+            return self;
+        };
+        let is_certain = answering.any(|status| status.doubtful.is_none());
+        let other = match statuses.iter().map(|status| status.serving).max() {
+            Some(Serving::Partly | Serving::Nothing) if is_certain => return self,
+            Some(Serving::Slowly) => self.details.first().map(|names| t!(verdict_are_slow, names)),
+            _ => self.details.first().cloned(),
+        };
+        self.state = t!(verdict_status, status = reply.status);
+        let source = t!(verdict_status_source, service, path = reply.path);
+        self.details = vec![source.clone(), Text::from(&**service)];
+        if let Some(other) = other {
+            self.details.insert(0, Text::join([source, other], "; "));
+        }
+        if self.tone == Tone::Good {
+            self.tone = Tone::Neutral;
+        }
+        self
+    }
+
+    fn of_serving(cx: &Context<'_>, statuses: &[ServiceStatus]) -> Self {
         let verdict = |tone, state, details| Self { tone, subject: t!(verdict_services), state, details };
         let Some(worst) = statuses.iter().map(|status| status.serving).max() else {
             return Self::of_jobs(cx);
@@ -60,9 +89,6 @@ impl Verdict {
         let names = some_of(affected.iter().map(|status| &status.name));
         let count = affected.len();
         let has_clients = statuses.iter().any(|status| status.has_clients);
-        let answers = |status: &ServiceStatus| {
-            status.has_clients && matches!(status.serving, Serving::All | Serving::Slowly | Serving::Partly)
-        };
         let looping: Vec<&ServiceStatus> = statuses.iter().filter(|status| status.restarts.is_some()).collect();
         if worst <= Serving::All
             && let Some(harm) = harm_to_data(cx)
@@ -160,6 +186,10 @@ impl Verdict {
             }
         }
     }
+}
+
+fn answers(status: &ServiceStatus) -> bool {
+    status.has_clients && matches!(status.serving, Serving::All | Serving::Slowly | Serving::Partly)
 }
 
 /// A trial about data must not look sound only because its clients are served.

@@ -21,8 +21,8 @@ pub(crate) enum Subject {
     Latency(Option<Text>),
     /// The cause may lie anywhere.
     Swarm,
-    /// A host and a port at which a request fails.
-    FailingPort(Text, u16),
+    /// A host, a port and perhaps a path at which a request fails.
+    FailingPort(Text, u16, Option<Text>),
     /// A port that answers, although it should not.
     OpenPort(u16),
     /// A task, and a name that it looks up.

@@ -119,7 +119,7 @@ static HELP_ENTRIES: LazyLock<Vec<HelpEntry>> = LazyLock::new(|| {
         doc(
             "load",
             &[
-                "http://HOST[,HOST..][:PORT][/PATH] rate=N/s for=DURATION [host=NAME] [from=CONTAINER]",
+                "http://HOST[,HOST..][:PORT][/PATH] rate=N/s for=DURATION [host=NAME] [from=CONTAINER] [expect=STATUS]",
                 "http://HOST[:PORT] rate=N..N/s for=DURATION [arrivals=poisson] [timeout=DURATION] [retries=N] [backoff=DURATION]",
                 "http://HOST[:PORT] rate=N/s [for=DURATION] &",
                 "[stop [ID..]]",

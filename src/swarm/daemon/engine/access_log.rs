@@ -108,6 +108,12 @@ pub fn lacks_page(container: &Container, disk: &HostFileSystem, path: &str) -> b
     matches!(find_page(container, disk, path), StaticResponse::Nothing | StaticResponse::Unknown)
 }
 
+/// Whether a server that depends on no other answers an anonymous `GET` of `path` with status 200.
+pub(crate) fn has_page(container: &Container, disk: &HostFileSystem, path: &str) -> bool {
+    let is_refused = Storage::of(container, disk).is_some_and(|registry| registry.error(path, false).is_some());
+    !is_refused && !lacks_page(container, disk, path)
+}
+
 /// Returns the local URL path that a health check requests, if an HTTP error would fail the check.
 pub fn health_check_path(test: &[String]) -> Option<String> {
     let line = test.get(1..)?.join(" ");

@@ -15,7 +15,7 @@ use std::sync::Arc;
 pub struct RequestStats {
     /// Successful and failed requests together.
     pub total: u64,
-    /// Requests that got no response, or a status of 500 or above.
+    /// Requests that got no response, or one that their load does not accept.
     pub failed: u64,
     /// The length of the longest of [`Self::outages`].
     pub longest_outage: Duration,

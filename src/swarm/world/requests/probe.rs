@@ -12,11 +12,13 @@ use crate::engine::{Duration, Kernel, QueueKind, work};
 use crate::i18n::Text;
 use crate::net::{HostId, LinkSpec, Quality};
 use crate::swarm::client::ClientId;
+use crate::swarm::daemon::engine::access_log::has_page;
 use crate::swarm::network::connection::{Connection, Outcome};
 use crate::swarm::network::path::{IpvsEntry, PacketOutcome, RequestSource};
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::RequestDetails;
 use crate::swarm::requests::activity::Route;
+use crate::swarm::requests::criterion::Criterion;
 use crate::swarm::requests::table::RequestTable;
 use crate::swarm::requests::trace::Target;
 use crate::swarm::world::dataplane::follow;
@@ -44,6 +46,7 @@ pub(crate) struct Probe {
     pub(crate) details: Arc<RequestDetails>,
 }
 
+/// Whether the [service works](Criterion::ServiceWorks), whatever the probe's own criterion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ProbeResult {
     Served,
@@ -56,13 +59,22 @@ pub(crate) enum ProbeResult {
 #[derive(Clone, Debug)]
 pub(crate) struct ProbeReply {
     pub(crate) result: ProbeResult,
-    /// The [name of its outcome](Outcome::word).
+    /// The [name of its outcome](Criterion::word), by the probe's own criterion.
     pub(crate) outcome: &'static str,
+    /// The status of the response, unless the result is a failure.
+    pub(crate) status: Option<u16>,
     /// The containers that worked on it.
     pub(crate) servers: Vec<Endpoint>,
     pub(crate) obstacle: Option<Obstacle>,
     /// If it was answered, the worst link that it crossed, unless all were sound.
     pub(crate) poor_link: Option<RatedLink>,
+}
+
+impl ProbeReply {
+    /// Whether the probe's sender would count it as a failure.
+    pub(crate) fn has_failed(&self) -> bool {
+        self.result == ProbeResult::Failed || self.outcome != "ok"
+    }
 }
 
 /// A link's quality and its ends.
@@ -88,7 +100,7 @@ pub(crate) enum Obstacle {
     Redirected(String, u16),
 }
 
-/// The [name](Outcome::word) of the outcome that a connection's first packet leads to, if the server answers.
+/// The [name](Criterion::word) of the outcome that a connection's first packet leads to, if the server answers.
 pub(crate) fn packet_word(outcome: PacketOutcome) -> &'static str {
     match outcome {
         PacketOutcome::Taken { .. } => "ok",
@@ -134,6 +146,7 @@ impl<'a> Prober<'a> {
         let mut reply = ProbeReply {
             result: ProbeResult::Failed,
             outcome: packet_word(outcome),
+            status: None,
             servers: Vec::new(),
             obstacle: None,
             poor_link: None,
@@ -159,8 +172,11 @@ impl<'a> Prober<'a> {
         let transit = links.clone().fold(Duration::ZERO, |sum, link| sum + (link.latency + link.jitter) * 4);
         let is_lossy = links.any(|link| link.is_lossy());
         let is_simple = responds_alone(container, walk.narrow) && transit + container.behaviour.answers_after < SLOW;
-        if is_simple && !crosses_dead_link && !container.rejects_browsers(probe.to.1, port) {
+        let is_accepted = probe.details.criterion.accepts_status(200)
+            && has_page(container, &world.host(by.host).engine.paths, probe.details.server_path());
+        if is_simple && is_accepted && !crosses_dead_link && !container.rejects_browsers(probe.to.1, port) {
             reply.result = ProbeResult::Served;
+            reply.status = Some(200);
             reply.servers.push(by);
         } else {
             reply = self.simulate(probe);
@@ -176,7 +192,7 @@ impl<'a> Prober<'a> {
     /// some of the tasks behind a proxy, so it is repeated until it does.
     pub(crate) fn trace(mut self, probe: &Probe) -> Option<World> {
         for _ in 0..MAX_TRACED {
-            if self.simulate(probe).result == ProbeResult::Failed {
+            if self.simulate(probe).has_failed() {
                 break;
             }
         }
@@ -193,7 +209,11 @@ impl<'a> Prober<'a> {
         let routes = copy.env.asking.traffic.activity.latest.iter().map(|each| each.route);
         let mut links = routes.clone().filter_map(overlay_link);
         let poor_link = worst_link(world, links.clone());
-        let result = if !outcome.is_success() {
+        let status = match &outcome {
+            Outcome::Answered(page) if Criterion::ServiceWorks.accepts(page) => Some(page.status),
+            _ => None,
+        };
+        let result = if status.is_none() {
             ProbeResult::Failed
         } else if latency > SLOW || links.any(|(a, b)| world.env.net.link(a, b).is_lossy()) {
             ProbeResult::Slow
@@ -202,7 +222,8 @@ impl<'a> Prober<'a> {
         };
         let servers: Vec<_> = routes.filter_map(|route| route.backend).collect();
         self.footprint = self.footprint.take().and_then(|footprint| footprint.with_probe(world, copy, &servers));
-        ProbeReply { result, outcome: outcome.word(), servers, obstacle: obstacle(copy, &outcome), poor_link }
+        let word = probe.details.criterion.word(&outcome);
+        ProbeReply { result, outcome: word, status, servers, obstacle: obstacle(copy, &outcome), poor_link }
     }
 }
 
@@ -215,7 +236,7 @@ fn obstacle(copy: &World, outcome: &Outcome) -> Option<Obstacle> {
         let (host, port) = authority.split_once(':').unwrap_or((authority, "443"));
         return Some(Obstacle::Redirected(host.into(), port.parse().ok()?));
     }
-    if outcome.is_success() {
+    if Criterion::ServiceWorks.is_met_by(outcome) {
         let is_assumed = copy.env.assumptions.iter().any(|text| {
             matches!(
                 text,
@@ -233,7 +254,7 @@ fn obstacle(copy: &World, outcome: &Outcome) -> Option<Obstacle> {
     }
     // The innermost call ends first, and those around it only pass its failure on.
     let table = &copy.env.asking;
-    let trace = table.recent_traces().find(|trace| trace.outcome.as_ref().is_some_and(|own| !own.is_success()))?;
+    let trace = table.recent_traces().find(|trace| trace.has_failed())?;
     match (&trace.to, trace.outcome.as_ref()?) {
         (Target::Name(name), _) => Some(Obstacle::Unresolved(name.to_string())),
         (Target::Address(_, port), Outcome::Refused) => Some(Obstacle::Refused(*port)),
@@ -284,7 +305,8 @@ impl World {
         let mut connection = Connection::new(probe.from, probe.to, self.now(), Some(timeout));
         connection.entry = probe.entry;
         let open = OpenRequest::new(connection, RequestOrigin::Client(ClientId(0)));
-        self.start_request(OpenRequest { details: probe.details.clone(), ..open });
+        let request = Arc::new(probe.details.http_request());
+        self.start_request(OpenRequest { request, details: probe.details.clone(), ..open });
         loop {
             if let Some(ClientEvent::Heard { outcome, took, .. }) = self.env.told.pop() {
                 return Some((outcome, took));

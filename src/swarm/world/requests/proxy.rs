@@ -220,7 +220,8 @@ impl World {
             Decision::Redirect(status, url) => Some(HttpPage::redirect(status, &url, at, client)),
         };
         // Such a load would pass although every backend is down.
-        if page.as_ref().is_none_or(|page| !page.is_error())
+        let criterion = self.env.asking.open.get(&number).map(|open| open.details.criterion).unwrap_or_default();
+        if page.as_ref().is_none_or(|page| criterion.accepts(page))
             && let Some(load) = self.load_at_proxy(number)
         {
             let status = page.as_ref().map_or(200, |page| page.status);

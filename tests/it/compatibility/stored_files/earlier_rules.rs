@@ -98,6 +98,12 @@ fn attempts_of_34df059_keep_their_grades_only_with_the_rules_of_their_model() {
 
 #[test]
 #[ignore = "slow"]
+fn attempts_of_2c2dd41_keep_their_grades_only_with_the_rules_of_their_model() {
+    assert_grades_need_rules("2c2dd41", "1.12");
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_lab_keeps_what_model_1_11_let_it_make_and_goes_on_with_the_current_rules() {
     let sandbox = attempts("34df059", "labs");
     let labs = [

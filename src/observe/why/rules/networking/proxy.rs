@@ -11,6 +11,7 @@ use crate::shell::quote;
 use crate::swarm::daemon::image::{familiar, repository};
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::object::{Network, Service};
+use crate::swarm::requests::criterion::Criterion;
 use crate::swarm::world::RequestTrace;
 
 /// A rule about a proxy and a service behind it.
@@ -167,7 +168,7 @@ pub(in crate::observe::why::rules) fn misrouted(cx: &Context<'_>, trace: &Reques
     let steps = cx.world.env.requests().paths(trace.number).last()?;
     let (_, container) = cx.container_at(page.by)?;
     let service = cx.owner(container);
-    let labels = service.filter(|service| is_traefik(service) && page.is_error());
+    let labels = service.filter(|service| is_traefik(service) && !Criterion::ServiceWorks.accepts(page));
     let labels = labels.and_then(|service| api_client_on_worker(cx, service).or_else(|| traefik(cx, service)));
     if let Some(finding) = labels {
         return Some(finding.rated(Severity::Error));

@@ -17,6 +17,7 @@ use crate::swarm::daemon::engine::Container;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::path::{PacketOutcome, RequestSource, Step};
 use crate::swarm::object::Service;
+use crate::swarm::requests::criterion::Criterion;
 use crate::swarm::requests::programs::is_public_name;
 use crate::swarm::world::dataplane::follow;
 use crate::swarm::world::{Host, RequestTrace, Target};
@@ -62,7 +63,7 @@ const SENDING_TAKES: Duration = Duration::from_secs(5);
 type Selector<'s> = &'s dyn Fn(&RequestTrace) -> bool;
 
 pub(in crate::observe::why::rules) fn has_failed(trace: &RequestTrace) -> bool {
-    trace.outcome.as_ref().is_some_and(|outcome| !outcome.is_success())
+    trace.has_failed()
 }
 
 /// The recent requests, newest first.
@@ -331,6 +332,15 @@ fn answered(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
     let (server, status) = (place_text(cx.world, RequestSource::Container(page.by)), page.status);
     let owner = cx.container_at(page.by).and_then(|(_, container)| cx.owner(container));
     let logs = owner.and_then(|service| cx.manager(&format!("docker service logs --tail 20 {}", service.name())));
+    if has_failed(trace) && Criterion::ServiceWorks.accepts(page) {
+        let finding = match trace.criterion {
+            Criterion::Status(expected) => Finding::error(t!(cause_unexpected_status, server, status, expected)),
+            _ => Finding::error(t!(cause_error_status, server, status)).advise(t!(next_other_path, status)),
+        };
+        // The request may be the mistake, so the swarm is not at fault.
+        let is_current = !command::changed_since(cx, trace.begun);
+        return finding.run(logs).harmless().rated(if is_current { Severity::Error } else { Severity::Note });
+    }
     if status >= 400 {
         let is_current = status >= 500 && !command::changed_since(cx, trace.begun);
         let finding = Finding::note(t!(cause_error_status, server, status)).run(logs);

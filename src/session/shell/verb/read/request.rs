@@ -6,8 +6,11 @@ use crate::i18n::{Text, t};
 use crate::session::shell::amount::Rate;
 use crate::session::shell::verb::{LoadOptions, RequestOptions};
 
-const LOAD_KEYS: [&str; 8] = ["rate", "for", "host", "from", "arrivals", "timeout", "retries", "backoff"];
+const LOAD_KEYS: [&str; 9] = ["rate", "for", "host", "from", "expect", "arrivals", "timeout", "retries", "backoff"];
 const MAX_RETRIES: u32 = 10;
+/// The statuses that a final response can have.
+const MIN_STATUS: u16 = 200;
+const MAX_STATUS: u16 = 599;
 /// The longest `timeout` and `backoff`.
 const MAX_CLIENT_WAIT: Duration = Duration::from_minutes(10);
 
@@ -117,6 +120,11 @@ impl Reader<'_> {
                 "arrivals" => return Err(invalid(either(&["fixed", "poisson"]))),
                 "timeout" => load.timeout = Some(wait(Duration::from_millis(1))?),
                 "backoff" => load.backoff = wait(Duration::ZERO)?,
+                "expect" => {
+                    let status = value.parse().ok().filter(|status| (MIN_STATUS..=MAX_STATUS).contains(status));
+                    let expected = t!(argument_number_range, min = MIN_STATUS, max = MAX_STATUS);
+                    load.expect = Some(status.ok_or_else(|| invalid(expected))?);
+                }
                 "retries" => {
                     let retries = value.parse().ok().filter(|retries| *retries <= MAX_RETRIES);
                     load.retries =
