@@ -224,7 +224,7 @@ impl Assessment {
             entries.extend(probed);
         }
         entries.extend(statuses.iter().filter_map(|status| over_poor_link(cx, status)));
-        entries.extend(statuses.iter().filter_map(guessed_path));
+        entries.extend(statuses.iter().filter_map(|status| guessed_path(cx, status)));
         let level = entries.iter().map(|entry| entry.level).max().unwrap_or(Level::Healthy);
         let worst = entries
             .iter()
@@ -322,7 +322,12 @@ impl Assessment {
 
     /// What makes the swarm less than healthy, or that nothing does.
     pub(crate) fn sentence(&self) -> Text {
-        self.causes().next().map_or_else(|| t!(assessment_no_fault), Finding::summary)
+        self.causes().next().or(self.doubt()).map_or_else(|| t!(assessment_no_fault), Finding::summary)
+    }
+
+    /// Why it is unknown whether anything is failing, even in a healthy swarm.
+    pub(super) fn doubt(&self) -> Option<&Finding> {
+        self.entries.iter().map(|entry| &entry.finding).find(|finding| finding.is("cause_guessed_path"))
     }
 
     /// The main cause, for a banner. It leaves the count of replicas to the table of services.
@@ -384,10 +389,11 @@ fn over_poor_link(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
 }
 
 /// A service has answered a path that may not be its clients' with an error.
-fn guessed_path(status: &ServiceStatus) -> Option<Entry> {
+fn guessed_path(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
     let reply = status.doubtful.as_ref().filter(|reply| reply.is_guess)?;
     let cause = t!(cause_guessed_path, service = status.name, path = reply.path, status = reply.status);
-    Some(Entry::new(&status.name, Topic::Request, Finding::note(cause).advise(t!(next_request_path))))
+    let logs = cx.manager(&format!("docker service logs --tail 20 {}", status.name));
+    Some(Entry::new(&status.name, Topic::Request, Finding::note(cause).advise(t!(next_request_path)).run(logs)))
 }
 
 /// Explains why the requests of services would fail, whether or not a client has sent one.

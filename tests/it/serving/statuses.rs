@@ -87,6 +87,7 @@ fn a_site_without_a_front_page_is_neither_serving_nor_down_and_passes_at_its_own
     let shown = verdict(&mut lab);
     assert!(shown.contains("404") && !shown.contains("serving") && !shown.contains("down"), "{shown}");
     assert!(lab.run("why web").unwrap().contains("404"));
+    assert!(!lab.run("why").unwrap().contains("Healthy"));
     lab.check("answer('m1', 80, '/api/') == 'ok' && answer('m1', 80, '/apj/') == 'error'").unwrap();
     assert_eq!(failures(&mut lab, "m1/api/"), 0);
 

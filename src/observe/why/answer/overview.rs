@@ -34,7 +34,10 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
         first if !cx.world.env.rules.why_has_one_answer => out.append(unabridged(cx, assessment, first)),
         Some(first) => out = with_causes(cx, assessment, out, first),
         None if is_healthy(assessment) => {
-            out.note(assessment.opening(None));
+            match assessment.doubt() {
+                Some(doubt) => out.append(three_parts(cx, doubt.clone())),
+                None => out.note(assessment.opening(None)),
+            }
             let mut harmless = down_nodes(cx, assessment);
             let poor = cx.faults().iter().filter(|fault| fault.kind == FaultKind::Link);
             harmless.extend(poor.map(|fault| with_repair(cx, fault)));

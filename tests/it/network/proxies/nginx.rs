@@ -136,7 +136,7 @@ fn servers_and_locations_are_selected_in_the_order_of_nginx() {
     prints(lab, "open m1 --host www.test", "whoami from b");
     prints(lab, "load m1/api/x.png rate=5/s for=1s", "d.1");
     assert!(lab.assumptions().is_empty(), "{:?}", lab.assumptions());
-    load(lab, "m1/gone");
+    prints(lab, "load m1/gone rate=5/s for=1s expect=410", "5 succeeded");
     assert!(assumes(lab, "410"), "a load that reaches no backend is reported");
 }
 
