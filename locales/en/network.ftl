@@ -6,4 +6,5 @@ why_left_without_demotion = { $node } left without being demoted, so it is still
 why_duplicate_manager = This hostname is listed twice: node { $id } ({ $state }) is a stale entry from before the host left the swarm. It is still a manager and counts towards the quorum. Remove it with `docker node demote { $id }` and then `docker node rm { $id }`.
 why_remove_when_down = Docker refuses to remove a node until it is Down.
 why_stale_member = { $node } left without being demoted, so its old Raft member still counts towards the quorum and can never vote.
+why_unfinished_join = { $node } was added to Raft but has not finished joining. It counts towards the quorum, and cannot finish without a leader.
 why_member_without_peers = { $node } restarted before it had received the Raft log, so it knows no other member and cannot vote.

@@ -220,7 +220,7 @@ const RAFT: Object = Object {
         field(
             "quorum",
             Kind::Bool,
-            "whether a majority of the members is up and mutually reachable; a slow or lossy link counts until its connections stall for longer than a write waits",
+            "whether a majority of the members is up or joining, and mutually reachable; a slow or lossy link counts until its connections stall for longer than a write waits",
         ),
         field("commit", Kind::Int, "the highest index known to be committed"),
         field("members", Kind::Named(&MEMBER), "Raft members"),

@@ -6,6 +6,7 @@ use crate::i18n::{Text, ToText, t};
 use crate::net::{HostId, LinkSpec};
 use crate::raft::{MemberId, Role};
 use crate::swarm::scheduler::Policy;
+use crate::swarm::world::quorum::MemberLog;
 use crate::swarm::world::{Clock, DaemonState, World};
 
 /// A table row that is the same in every language, like Docker's column headings.
@@ -82,7 +83,11 @@ pub(crate) fn raft_text(world: &World) -> Text {
     rows[0].push(t!(look_column_timer));
     for (member, voter) in raft.members.iter().zip(world.raft_members()) {
         let Some(manager) = voter.manager() else {
-            let role = if voter.stale { "down (stale)" } else { "down" };
+            let role = match voter.log {
+                MemberLog::Gone => "down (stale)",
+                MemberLog::Awaited if voter.host.role.is_joining() => "joining",
+                MemberLog::Awaited | MemberLog::Present => "down",
+            };
             rows.push(row([&member.name, role, "-", "-", "-", "-", "-", "-"]));
             continue;
         };

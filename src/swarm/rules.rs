@@ -163,6 +163,8 @@ pub(crate) struct Rules {
     pub interrupts_stop_loads: bool,
     /// A status from 400 to 499 is a failure for `load` and `answer`, and a web server's files decide their status.
     pub client_errors_fail: bool,
+    /// A manager that is about to finish joining Raft counts as reachable.
+    pub joining_managers_count: bool,
 }
 
 impl Default for Rules {
@@ -248,9 +250,10 @@ impl Rules {
         scaling_keeps_failed_release: true,
         interrupts_stop_loads: true,
         client_errors_fail: true,
+        joining_managers_count: true,
     };
 
-    const MODEL_1_12: Self = Self { client_errors_fail: false, ..Self::CURRENT };
+    const MODEL_1_12: Self = Self { client_errors_fail: false, joining_managers_count: false, ..Self::CURRENT };
 
     const MODEL_1_11: Self = Self::MODEL_1_12.before_model_1_12();
 

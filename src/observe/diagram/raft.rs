@@ -96,7 +96,7 @@ impl Inventory<'_> {
 
     /// The links from each leader and candidate to its peers, and idle links between the other neighbours.
     pub(super) fn raft_links(&self, swarm: &SwarmView<'_>) -> Vec<RaftLink> {
-        let members: Vec<_> = swarm.members.iter().copied().filter(|member| !member.stale).collect();
+        let members: Vec<_> = swarm.members.iter().copied().filter(|member| member.has_log()).collect();
         let rank = |member: RaftMember<'_>| match role(member)? {
             Role::Leader => Some((true, member.manager()?.raft.term())),
             Role::Candidate => Some((false, member.manager()?.raft.term())),

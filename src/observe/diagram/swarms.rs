@@ -68,11 +68,8 @@ impl<'a> SwarmView<'a> {
     pub(super) fn of(world: &'a World, assessment: &'a Assessment) -> Self {
         let own = world.only(&assessment.swarm);
         let leader = own.swarm_leader().map(|(host, _)| host);
-        let rebind = |member: RaftMember<'_>| RaftMember {
-            id: member.id,
-            host: world.host(member.host.id),
-            stale: member.stale,
-        };
+        let rebind =
+            |member: RaftMember<'_>| RaftMember { id: member.id, host: world.host(member.host.id), log: member.log };
         let members = own.raft_members().into_iter().map(rebind).collect();
         let reported = leader.and_then(|host| world.host(host).manager.as_ref()).map(|manager| &*manager.state);
         let mut nodes: BTreeMap<HostId, Vec<&Node>> = BTreeMap::new();

@@ -150,7 +150,7 @@ pub(in crate::scenario) fn check_managers<'w>(world: &'w World, hit: &[&str]) ->
     }
     let (leader, manager) = world.swarm_leader().filter(|_| !world.quorum().is_lost()).ok_or("there is no leader")?;
     let mut members = world.raft_members();
-    members.retain(|member| !member.stale && !is_taken_out(world, member.host, leader, hit));
+    members.retain(|member| member.has_log() && !is_taken_out(world, member.host, leader, hit));
     for member in &members {
         let host = member.host;
         let is_in_term = member.manager().is_some_and(|own| own.raft.term() == manager.raft.term());

@@ -79,6 +79,8 @@ pub(super) struct MembershipChanges {
     /// The index of the last change applied. Raft ignores another one until it has advanced past it.
     applied_at: Index,
     checks: u64,
+    /// The number of the latest request for which this leader has added each member.
+    granted: BTreeMap<MemberId, u64>,
 }
 
 impl Manager {
@@ -224,6 +226,7 @@ impl Manager {
         leader.members.applied_at = index;
         leader.dispatcher.members_changed(&state);
         if let Some((Change::Add { requester, .. }, member)) = done {
+            leader.members.granted.insert(member, requester.number);
             let grant = self.member_grant(member);
             requester.respond(Ok(grant), cx);
         }
@@ -235,6 +238,16 @@ impl Manager {
         let Some(leader) = &mut self.leader else { return };
         if let Some((Change::Add { requester, .. }, _)) = leader.members.in_flight.take() {
             requester.respond(Err(LOST_LEADERSHIP.into()), cx);
+        }
+    }
+
+    /// Whether this leader is adding a member for the request with this number, or has done so. A later leader does not
+    /// know the request, and never responds to it.
+    pub(crate) fn grants_join(&self, member: MemberId, number: u64) -> bool {
+        let Some(leader) = &self.leader else { return false };
+        match leader.members.in_flight {
+            Some((Change::Add { requester, .. }, _)) if requester.number == number => true,
+            _ => leader.members.granted.get(&member) == Some(&number),
         }
     }
 

@@ -8,6 +8,7 @@ use crate::engine::Duration;
 use crate::net::{HostId, Quality, SEND_TIMEOUT};
 use crate::raft::{MemberId, Role};
 use crate::swarm::manager::Manager;
+use crate::swarm::object::{NodeKey, Role as NodeRole};
 use crate::swarm::store::LineageId;
 use crate::swarm::world::{Host, World};
 
@@ -17,14 +18,31 @@ pub(crate) struct RaftMember<'a> {
     pub(crate) id: MemberId,
     /// The host at the member's address.
     pub(crate) host: &'a Host,
-    /// The host no longer has this member's log: it has left the swarm or started a new cluster.
-    pub(crate) stale: bool,
+    pub(crate) log: MemberLog,
+}
+
+/// Whether a member's host has its log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum MemberLog {
+    Present,
+    /// The leader has added the member, but its node has not received the response yet, or failed before it did.
+    Awaited,
+    /// The member is stale: its host has left the swarm or started a new cluster.
+    Gone,
 }
 
 impl<'a> RaftMember<'a> {
+    pub(crate) fn has_log(self) -> bool {
+        self.log == MemberLog::Present
+    }
+
+    pub(crate) fn is_stale(self) -> bool {
+        self.log == MemberLog::Gone
+    }
+
     /// The manager that runs this member, even if it is paused.
     pub(crate) fn manager(self) -> Option<&'a Manager> {
-        self.host.manager.as_ref().filter(|_| !self.stale)
+        self.host.manager.as_ref().filter(|_| self.has_log())
     }
 
     pub(crate) fn is_up(self) -> bool {
@@ -151,17 +169,43 @@ impl World {
         };
         let mut members: Vec<_> = match newest.filter(|(_, state)| !state.members.is_empty()).or_else(committed) {
             Some((lineage, state)) if !state.members.is_empty() => {
-                let member = |id: MemberId, host: HostId| {
+                let member = |id: MemberId, node: NodeKey, host: HostId| {
                     let host = self.host(host);
-                    let stale = host.disk.raft.as_ref().is_none_or(|disk| (disk.member, disk.lineage) != (id, lineage));
-                    RaftMember { id, host, stale }
+                    RaftMember { id, host, log: self.member_log(host, (id, lineage), node) }
                 };
-                state.members.iter().map(|listed| member(listed.raft, listed.host)).collect()
+                state.members.iter().map(|listed| member(listed.raft, listed.node, listed.host)).collect()
             }
-            _ => disks().map(|(host, disk)| RaftMember { id: disk.member, host, stale: false }).collect(),
+            _ => disks().map(|(host, disk)| RaftMember { id: disk.member, host, log: MemberLog::Present }).collect(),
         };
-        members.sort_by_key(|member| (&member.host.name, member.stale));
+        members.sort_by_key(|member| (&member.host.name, member.log));
         members
+    }
+
+    fn member_log(&self, host: &Host, member: (MemberId, LineageId), node: NodeKey) -> MemberLog {
+        if let Some(disk) = &host.disk.raft {
+            return if (disk.member, disk.lineage) == member { MemberLog::Present } else { MemberLog::Gone };
+        }
+        // A host that has left and joins again is another node, and cannot take over its old member.
+        let is_same_node = host.disk.node.as_ref().is_some_and(|own| own.node == node && own.role == NodeRole::Manager);
+        if is_same_node && !self.env.has_erased_log(member.0) { MemberLog::Awaited } else { MemberLog::Gone }
+    }
+
+    /// Whether a member only waits for the leader's response to its request to join, and that can still arrive. It then
+    /// votes before a write would time out (raft-and-security.md §4.1).
+    pub(crate) fn is_about_to_join(&self, member: RaftMember<'_>) -> bool {
+        let host = member.host;
+        if member.log != MemberLog::Awaited || host.is_paused() || host.disk.full {
+            return false;
+        }
+        let Some((request, target)) = host.role.join_request() else { return false };
+        let Some((leader, manager)) = self.swarm_leader() else { return false };
+        let runs = |id: HostId| self.host(id).manager.is_some() && !self.host(id).is_paused();
+        self.env.rules.joining_managers_count
+            && manager.grants_join(member.id, request)
+            && runs(leader)
+            && runs(target)
+            && self.raft_connected(leader, target)
+            && self.raft_connected(target, host.id)
     }
 
     /// The leader and the members that work with it. Empty if there is no leader, or it has lost its majority and not
@@ -174,6 +218,9 @@ impl World {
         let mut connected = members.to_vec();
         connected.retain(|member| {
             let host = member.host;
+            if self.is_about_to_join(*member) {
+                return self.raft_connected(host.id, leader);
+            }
             let waits = backoffs.iter().any(|backoff| backoff.involves(host.id));
             let knows = member.manager().is_some_and(|own| own.peers.get(manager.member).is_some());
             // It restarts again and again, and seems to be up until its first write.
@@ -281,9 +328,13 @@ impl World {
     /// [`Self::quorum`] for a caller that already has the [`Self::raft_members`].
     pub(crate) fn quorum_of(&self, members: &[RaftMember<'_>]) -> Quorum {
         let mut up = members.to_vec();
-        up.retain(|member| member.is_up() && self.distant_leader(member.host).is_none());
+        up.retain(|member| {
+            (member.is_up() && self.distant_leader(member.host).is_none()) || self.is_about_to_join(*member)
+        });
+        // The response that a joining member awaits lists its peers.
+        let knows = |a: RaftMember<'_>, b: RaftMember<'_>| a.log == MemberLog::Awaited || a.knows(b);
         let cooperate = |a: RaftMember<'_>, b: RaftMember<'_>| {
-            a.knows(b) && b.knows(a) && self.raft_connected(a.host.id, b.host.id)
+            knows(a, b) && knows(b, a) && self.raft_connected(a.host.id, b.host.id)
         };
         let reachable = up.iter().map(|from| up.iter().filter(|to| cooperate(*from, **to)).count()).max();
         Quorum { reachable: reachable.unwrap_or(0), total: members.len() }

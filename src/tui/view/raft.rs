@@ -46,11 +46,11 @@ impl<'a> MemberRow<'a> {
 
     /// The member's host, if it still holds this member's log.
     fn log_holder(&self) -> Option<&'a Host> {
-        (!self.member.stale).then_some(self.host)
+        self.member.has_log().then_some(self.host)
     }
 
     fn is_named(&self, name: &str) -> bool {
-        !self.member.stale && &*self.name == name
+        !self.member.is_stale() && &*self.name == name
     }
 
     /// The Raft role; `None` while the member is stopped or paused.

@@ -164,7 +164,7 @@ impl Verdict {
             details.insert(0, t!(verdict_managers_needed, reachable, total, needed));
         }
         if cx.quorum.is_lost() {
-            let hosts = cx.raft_members.iter().filter(|member| !member.stale).map(|member| member.host);
+            let hosts = cx.raft_members.iter().filter(|member| member.has_log()).map(|member| member.host);
             let off: Vec<_> = hosts.filter(|host| host.daemon == DaemonState::Off).map(|host| &host.name).collect();
             if reachable + off.len() == total {
                 details[0] = t!(verdict_are_off, names = some_of(&off), count = off.len());

@@ -98,6 +98,11 @@ impl Env {
         checks.erased.insert(member);
     }
 
+    /// Whether a member has had a log, and [erased](Self::log_erased) it.
+    pub(in crate::swarm) fn has_erased_log(&self, member: MemberId) -> bool {
+        self.checks.raft.erased.contains(&member)
+    }
+
     /// Checks Election Safety (at most one leader per term) and Leader Completeness (a new leader has every entry
     /// committed in an earlier term).
     pub fn check_election(&mut self, lineage: LineageId, term: Term, host: HostId, log: &Log<Payload>) {

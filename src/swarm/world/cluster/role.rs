@@ -113,6 +113,12 @@ impl RoleChange {
         self.joining.is_some()
     }
 
+    /// The number of the pending request to join Raft, and the manager that it was sent to.
+    pub(in crate::swarm::world) fn join_request(&self) -> Option<(u64, HostId)> {
+        let join = self.joining?;
+        Some((join.number, join.remote?))
+    }
+
     pub(super) fn joins_through(&self, manager: HostId) -> bool {
         self.joining.is_some_and(|join| join.remote == Some(manager))
     }

@@ -58,7 +58,7 @@ impl History<'_> {
     fn removed_member(&self, members: &[PastMember], host: HostId) -> Option<usize> {
         let stale_then = members.iter().filter(|member| member.host == host && member.left.is_some()).count();
         let stale_now =
-            || self.world.raft_members().iter().filter(|member| member.host.id == host && member.stale).count();
+            || self.world.raft_members().iter().filter(|member| member.host.id == host && member.is_stale()).count();
         let mut of_host = (0..members.len()).filter(|index| members[*index].host == host);
         if stale_then > 0 && stale_now() < stale_then { of_host.next() } else { of_host.next_back() }
     }

@@ -136,7 +136,7 @@ pub(in crate::observe::why::rules) fn stale_entry(cx: &Context<'_>, host: &Host)
     let finding = Finding::warning(t!(cause_stale_entry, node = host.name, count = old.len() + 1));
     let ids = |nodes: &[&Node]| nodes.iter().map(|node| node.id.text()).collect::<Vec<_>>().join(" ");
     let managers: Vec<&Node> = old.iter().copied().filter(|node| node.role == Role::Manager).collect();
-    if !managers.is_empty() && cx.raft_members.iter().any(|member| member.host.id == host.id && member.stale) {
+    if !managers.is_empty() && cx.raft_members.iter().any(|member| member.host.id == host.id && member.is_stale()) {
         let finding = finding.fact(t!(why_stale_member, node = host.name)).advise(t!(next_demote_and_remove));
         return Some(finding.run(cx.manager(&format!("docker node demote {}", ids(&managers)))));
     }

@@ -239,7 +239,7 @@ fn promotion_blocked(cx: &Context<'_>, host: &Host) -> Option<Finding> {
 fn changing_role(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let own = host.disk.node.as_ref().filter(|_| cx.leader.is_some() && out_of_contact(cx, host).is_none())?;
     let node = cx.node_of(host).filter(|node| node.id == own.id)?;
-    let is_member = cx.raft_members.iter().any(|member| member.host.id == host.id && !member.stale);
+    let is_member = cx.raft_members.iter().any(|member| member.host.id == host.id && member.has_log());
     let is_manager = node.spec.role == Role::Manager;
     let finding = Finding::note(t!(cause_changing_role, node = host.name)).harms(Level::Changing);
     let finding = finding.run(cx.manager("docker node ls"));

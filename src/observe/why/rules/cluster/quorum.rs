@@ -12,7 +12,7 @@ use crate::observe::why::chain::cluster::managers::is_demoted;
 use crate::observe::why::rules::advice::data;
 use crate::observe::why::rules::networking::network;
 use crate::swarm::object::TaskState;
-use crate::swarm::world::quorum::{Quorum, RaftMember, TcpBackoff};
+use crate::swarm::world::quorum::{MemberLog, Quorum, RaftMember, TcpBackoff};
 use crate::swarm::world::{DaemonState, Host, SWARM_PORT};
 use std::collections::BTreeSet;
 
@@ -40,12 +40,12 @@ fn second_demotion(cx: &Context<'_>, host: &Host) -> Option<String> {
 /// Why a member does not vote.
 fn absence(cx: &Context<'_>, member: RaftMember<'_>, members: &[RaftMember<'_>]) -> Option<Finding> {
     let host = member.host;
-    if member.stale && is_demoted(cx.world, host) {
+    if member.is_stale() && is_demoted(cx.world, host) {
         let finding = Finding::error(t!(why_demoted_member, node = host.name));
         let Some(command) = second_demotion(cx, host) else { return Some(finding) };
         return Some(finding.advise(t!(next_demote_again)).run(command));
     }
-    if member.stale {
+    if member.is_stale() {
         let entry = membership::stale_entry(cx, host).or_else(|| membership::not_in_swarm(cx, host));
         let finding = Finding::error(t!(why_stale_member, node = host.name));
         // Only a leader can remove the member.
@@ -53,6 +53,13 @@ fn absence(cx: &Context<'_>, member: RaftMember<'_>, members: &[RaftMember<'_>])
             Some(entry) => finding.instead(entry.advice, entry.command),
             None => finding,
         });
+    }
+    if cx.world.is_about_to_join(member) {
+        return None;
+    }
+    // Restarting the node would not help, because it has to ask a leader again.
+    if member.log == MemberLog::Awaited && cx.quorum.is_lost() && cx.world.swarm_leader().is_none() {
+        return Some(Finding::error(t!(why_unfinished_join, node = host.name)));
     }
     if member.is_up() && members.len() > 1 && !members.iter().any(|other| other.id != member.id && member.knows(*other))
     {
@@ -81,7 +88,7 @@ fn absences(cx: &Context<'_>) -> Vec<Finding> {
 
 /// One finding for several managers that are off.
 fn powered_off_together(cx: &Context<'_>) -> Option<Finding> {
-    let off = cx.raft_members.iter().filter(|member| !member.stale && member.host.daemon == DaemonState::Off);
+    let off = cx.raft_members.iter().filter(|member| member.has_log() && member.host.daemon == DaemonState::Off);
     let names: Vec<_> = off.clone().map(|member| &member.host.name).collect();
     let boots: Vec<String> = names.iter().map(|name| format!("boot {name}")).collect();
     let finding = Finding::error(t!(cause_managers_off, nodes = some_of(&names))).run(boots.join("; "));
