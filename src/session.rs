@@ -133,9 +133,9 @@ pub struct Session {
     imports: files::imports::Imports,
     /// Whether a recording or a lesson has supplied an input, and may thus have defined scripts, functions or aliases.
     has_foreign_inputs: bool,
-    /// Whether [`Marker::EarlierLinks`], [`Marker::EarlierFaults`] or [`Marker::EarlierPulls`] is in force.
+    /// Whether [`Marker::EarlierLinks`], [`Marker::EarlierFaults`] or a later marker of an earlier model is in force.
     replays_earlier_links: bool,
-    /// Whether the second or the third of them is.
+    /// Whether any but the first of them is.
     replays_earlier_faults: bool,
     /// Whether this is a copy of the past, which is discarded after one line.
     is_aside: bool,

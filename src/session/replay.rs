@@ -6,9 +6,11 @@
 pub(crate) mod pacer;
 pub(super) mod versions;
 
+use super::Marker;
 use super::recording::MODEL;
 use super::{Entry, Input, Moment, Recording, Session, TerminalId};
 use crate::engine::Time;
+use crate::swarm::rules::Rules;
 use std::sync::Arc;
 
 /// The result of a replay.
@@ -134,13 +136,28 @@ impl Session {
         if recording.model == MODEL {
             return Ok(Replayed { session: Self::replay_exactly(recording, observed, &mut each)?, warning: None });
         }
-        // Most model changes do not affect a given recording, so event numbers are tried before times.
-        let converted = Self::replay_exactly(recording, Observed::Steps, &mut Self::discard_output)
-            .or_else(|_| pacer::replay(recording))?;
+        let converted = Self::convert(recording)?;
         let converted = Recording { setup: recording.setup.clone(), ..converted.recording() };
         let session = Self::replay_exactly(&converted, observed, &mut each)?;
         let warning = crate::i18n::t!(replay_other_model, recorded = recording.model, current = MODEL);
         Ok(Replayed { session, warning: Some(warning.to_string()) })
+    }
+
+    /// Replays a recording of another model. It keeps that model's statuses if they make a difference, because a line such
+    /// as `load .. && docker ..` would otherwise lose its work.
+    fn convert(recording: &Recording) -> Result<Self, ReplayError> {
+        // Most model changes do not affect a given recording, so event numbers are tried before times.
+        let exactly = |recording| Self::replay_exactly(recording, Observed::Steps, &mut Self::discard_output);
+        let exact = exactly(recording);
+        let has_no_failure = exact.as_ref().is_ok_and(|session| session.world.requests().failed == 0);
+        let current = exact.or_else(|_| pacer::replay(recording));
+        if has_no_failure || Rules::of_model(&recording.model).client_errors_fail {
+            return current;
+        }
+        let marked = pacer::marked(recording, None, Marker::EarlierStatuses);
+        let earlier = exactly(&marked).or_else(|_| pacer::replay(&marked));
+        let result = |session: &Self| (session.fingerprint(), session.world.requests().failed);
+        if current.as_ref().ok().map(result) == earlier.as_ref().ok().map(result) { current } else { earlier }
     }
 
     /// Applies each input after its recorded number of events and checks the fingerprint, whatever the model version.

@@ -253,7 +253,7 @@ impl Rules {
         joining_managers_count: true,
     };
 
-    const MODEL_1_12: Self = Self { client_errors_fail: false, joining_managers_count: false, ..Self::CURRENT };
+    const MODEL_1_12: Self = Self::CURRENT.before_model_1_13();
 
     const MODEL_1_11: Self = Self::MODEL_1_12.before_model_1_12();
 
@@ -353,6 +353,11 @@ impl Rules {
         tutorial_commands_run: false,
         ..Self::MODEL_1_5
     };
+
+    /// These rules without the corrections of model 1.13.
+    pub(crate) const fn before_model_1_13(self) -> Self {
+        Self { client_errors_fail: false, joining_managers_count: false, ..self }
+    }
 
     /// These rules without the corrections of model 1.12.
     pub(crate) const fn before_model_1_12(self) -> Self {

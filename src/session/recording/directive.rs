@@ -218,6 +218,8 @@ pub(crate) enum Marker {
     EarlierFaults,
     /// Likewise, from this line on, registries, root certificates and slowed disks behave as they did before model 1.12.
     EarlierPulls,
+    /// Likewise, from this line on, a status below 500 is a success, as it was before model 1.13.
+    EarlierStatuses,
     /// The first new line after those, from which everything behaves as it does today.
     CurrentLinks,
 }
@@ -234,6 +236,7 @@ impl Marker {
             Self::EarlierLinks => "links of model 1.9",
             Self::EarlierFaults => "faults of model 1.10",
             Self::EarlierPulls => "faults of model 1.11",
+            Self::EarlierStatuses => "statuses of model 1.12",
             Self::CurrentLinks => "links of model 1.10",
         }
     }

@@ -116,6 +116,11 @@ pub(super) fn replay(recording: &Recording) -> Result<Session, ReplayError> {
     }
     let marker = if needs_earlier_faults { Marker::EarlierFaults } else { Marker::EarlierPulls };
     let needs_earlier_links = !rules.links_follow_tcp && world.is_none_or(|world| world.env.net.depends_on_model());
+    replay_inputs(&marked(recording, needs_earlier_links.then_some(Marker::EarlierLinks), marker))
+}
+
+/// A copy in which `marker` holds until the user types again. `links` precedes it on the first line.
+pub(super) fn marked(recording: &Recording, links: Option<Marker>, marker: Marker) -> Recording {
     let mut marked = recording.clone();
     let mut is_first = true;
     for entry in Arc::make_mut(&mut marked.inputs) {
@@ -123,8 +128,8 @@ pub(super) fn replay(recording: &Recording) -> Result<Session, ReplayError> {
             && Directive::parse(text).is_none()
             && Handover::parse(text).is_none()
         {
-            if is_first && needs_earlier_links {
-                *text = Marker::EarlierLinks.append_to(text);
+            if is_first && let Some(links) = links {
+                *text = links.append_to(text);
             }
             // In a lab that a later model has continued, its own marker must not select today's rules.
             if is_first || Marker::CurrentLinks.is_in(text) {
@@ -133,12 +138,12 @@ pub(super) fn replay(recording: &Recording) -> Result<Session, ReplayError> {
             is_first = false;
         }
     }
-    replay_inputs(&marked)
+    marked
 }
 
 impl Session {
-    /// Starts or ends [`Marker::EarlierFaults`] and [`Marker::EarlierPulls`], unless an attempt has fixed the rules. The
-    /// line's other markers must have been applied.
+    /// Starts or ends [`Marker::EarlierFaults`] and the markers of later models, unless an attempt has fixed the rules.
+    /// The line's other markers must have been applied.
     pub(in crate::session) fn select_faults(&mut self, text: &str) {
         let rules = self.world.env.rules;
         if Marker::EarlierFaults.is_in(text) {
@@ -153,11 +158,16 @@ impl Session {
                 self.world.set_rules(Rules::CURRENT);
             }
         }
-        let rules = self.world.env.rules;
-        if Marker::EarlierPulls.is_in(text) && (self.replays_earlier_links || rules == Rules::CURRENT) {
-            self.replays_earlier_faults = true;
-            self.replays_earlier_links = true;
-            self.world.set_rules(rules.before_model_1_12());
+        for (marker, earlier) in [
+            (Marker::EarlierPulls, Rules::before_model_1_12 as fn(Rules) -> Rules),
+            (Marker::EarlierStatuses, Rules::before_model_1_13),
+        ] {
+            let rules = self.world.env.rules;
+            if marker.is_in(text) && (self.replays_earlier_links || rules == Rules::CURRENT) {
+                self.replays_earlier_faults = true;
+                self.replays_earlier_links = true;
+                self.world.set_rules(earlier(rules));
+            }
         }
     }
 }
