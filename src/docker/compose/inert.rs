@@ -1,7 +1,7 @@
 //! Compose keys that `stack deploy` accepts without a warning, but that have no effect.
 
 use super::Project;
-use crate::docker::flags::inert::{LOG_OPTIONS, NETWORK_OPTIONS, is_inert_log_driver};
+use crate::docker::flags::inert::{NETWORK_OPTIONS, is_inert_log_driver};
 use crate::i18n::{Text, t};
 use serde_json::Value;
 
@@ -41,10 +41,8 @@ impl Project {
                 used("deploy.resources.limits.cpus").iter().map(|key| t!(load_limit_without_keys, setting = key)),
             );
             inert.extend(used(NOT_MODELLED));
-            let logging = &service["logging"];
-            let driver = logging["driver"].as_str().filter(|driver| is_inert_log_driver(driver));
+            let driver = service["logging"]["driver"].as_str().filter(|driver| is_inert_log_driver(driver));
             inert.extend(driver.map(|driver| format!("logging.driver: {driver}")));
-            inert.extend(other_options("logging.options", logging.get("options"), LOG_OPTIONS));
         }
         for network in self.networks.values() {
             inert.extend(other_options("networks.driver_opts", network.get("driver_opts"), NETWORK_OPTIONS));

@@ -21,9 +21,6 @@ const FIELDS: &str = "bind-nonrecursive bind-propagation bind-recursive driver-o
 /// The options of `--tmpfs` that are modelled.
 const TMPFS_OPTIONS: [&str; 8] = ["defaults", "exec", "gid", "mode", "noexec", "ro", "rw", "uid"];
 
-/// The logging options that are modelled.
-pub const LOG_OPTIONS: &[&str] = &["env", "labels", "tag"];
-
 /// The network driver options that are modelled.
 pub const NETWORK_OPTIONS: &[&str] =
     &["encrypted", "com.docker.network.driver.mtu", "com.docker.network.driver.overlay.vxlanid_list"];
@@ -48,7 +45,6 @@ fn inert_parts<'a>(command: &str, flag: &str, value: &'a str) -> Vec<&'a str> {
         "volume" => options(2).filter(|option| !matches!(*option, "ro" | "rw")).collect(),
         "tmpfs" => options(1).filter(|option| !TMPFS_OPTIONS.contains(option)).collect(),
         "log-driver" if is_inert_log_driver(value) => vec![value],
-        "log-opt" if !LOG_OPTIONS.contains(&key(value)) => vec![key(value)],
         "opt" if command == "network create" && !NETWORK_OPTIONS.contains(&key(value)) => vec![key(value)],
         // Only the port has an effect: a manager always listens on all addresses.
         "listen-addr" => options(0).filter(|address| !matches!(*address, "0.0.0.0" | "eth0")).collect(),

@@ -42,7 +42,7 @@ fn reports_list_assumptions() {
 fn only_the_parts_of_a_flag_without_effect_are_reported() {
     let mut lab = Lab::new(1, 0);
     lab.run("docker service create -d --log-driver local --log-opt tag=a --log-opt max-size=1m --mount type=tmpfs,dst=/a,tmpfs-mode=700,tmpfs-size=1m nginx").unwrap();
-    assert_eq!(settings(&lab), ["--log-opt max-size", "--mount tmpfs-size"]);
+    assert_eq!(settings(&lab), ["--mount tmpfs-size"]);
 }
 
 #[test]
