@@ -5,7 +5,6 @@
   language: rust
   # pre-commit passes all changed files at once, and they are separate stacks.
   entry: swarmlab drill --each --skip-incomplete
-  args: [--fail-on, "data,outage"]
   files: (^|[/._-])(stacks?|compose|swarm)([/._-].*)?\.ya?ml$
   # The drill already uses every core.
   require_serial: true

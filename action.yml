@@ -16,7 +16,7 @@ inputs:
     description: The seeds of the sweep
     default: 1..100
   args:
-    description: Further flags of the drill or the sweep, separated by spaces, such as `--fail-on data,outage` or `--strict`
+    description: Further flags of the drill or the sweep, separated by spaces, such as `--max-outage 30s` or `--strict`
     default: ""
   working-directory:
     description: The folder in which swarmlab runs

@@ -15,7 +15,6 @@ jobs:
         uses: OWNER/swarmlab@REF
         with:
           files: deploy/stack.yml
-          args: --fail-on data,outage
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:

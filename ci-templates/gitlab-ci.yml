@@ -18,7 +18,7 @@ swarmlab:
     - root=.swarmlab/$SWARMLAB_VERSION
     - test -x "$root/bin/swarmlab" || cargo install --locked --root "$root" --git "$SWARMLAB_GIT" --rev "$SWARMLAB_VERSION" swarmlab
     - >-
-      "$root/bin/swarmlab" drill "$STACK" --fail-on data,outage
+      "$root/bin/swarmlab" drill "$STACK"
       --junit results/drill.xml --report results/drill.html --patch results/fixes.patch
     - >-
       "$root/bin/swarmlab" sweep --strict "$SCENARIOS" --seeds "$SEEDS" --shrink --out results/failures

@@ -15,6 +15,7 @@ mod credentials;
 mod data;
 mod dependants;
 mod diagnoses;
+mod drivers;
 mod experiment;
 mod extension;
 mod findings;
@@ -52,9 +53,6 @@ use baseline::Baseline;
 use cluster::Cluster;
 use stack::Stack;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// How often the nodes of a generated cluster may double in size to fit the stack's reservations.
-const MAX_DOUBLINGS: u32 = 5;
 
 /// Reads a real file. The error is worded to follow the file name.
 pub type ReadFile<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, String>;
@@ -120,9 +118,8 @@ impl Drill {
             (None, Some(path)) => Some(Cluster::read(path, read)?),
             _ => given.cloned(),
         };
-        let may_grow = fixed.is_none() && options.workers.is_none() && options.managers.is_none();
-        let (mut doublings, mut stand_ins) = (0, BTreeMap::new());
-        // Each round adds a stand-in or enlarges the nodes, until the stack needs neither.
+        let mut stand_ins = BTreeMap::new();
+        // Each round adds a stand-in, until the stack needs no more.
         let (mut stack, previous, cluster, mut baseline, old_baseline, mut assumptions) = loop {
             let mut loader = stack::Loader::new(options, read);
             loader.stand_ins.clone_from(&stand_ins);
@@ -135,14 +132,12 @@ impl Drill {
             if let Some(name) = options.stand_ins.iter().find(|name| !services.iter().any(|it| it.name == **name)) {
                 return Err(format!("--stand-in: the stack has no service `{name}`"));
             }
-            let cluster = fixed.clone().map_or_else(|| Cluster::generate(options, &services, doublings), Ok)?;
+            let cluster = fixed.clone().map_or_else(|| Cluster::generate(options, &services), Ok)?;
             let baseline = Baseline::measure(&stack, &cluster)?;
             let old = previous.as_ref().map(|old| Baseline::measure(old, &cluster)).transpose()?;
             let baselines = || old.iter().map(|old| ("previous", old)).chain([("stack", &baseline)]);
             if baselines().any(|(_, it)| !it.stand_ins.is_empty()) {
                 baselines().for_each(|(label, it)| stand_ins.entry(label).or_default().extend(it.stand_ins.clone()));
-            } else if may_grow && doublings < MAX_DOUBLINGS && baselines().any(|(_, it)| it.lacks_resources()) {
-                doublings += 1;
             } else {
                 break (stack, previous, cluster, baseline, old, loader.assumptions);
             }

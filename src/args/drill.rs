@@ -8,9 +8,11 @@ use clap::Args;
 use std::num::NonZeroU16;
 use std::path::PathBuf;
 
+type ImpactOrNone = Option<Impact>;
+
 /// Arguments of `drill`.
 #[derive(Clone, Debug, Args)]
-#[command(after_help = "Example: swarmlab drill stack.yml --fail-on data,outage\nManual: swarmlab docs drill")]
+#[command(after_help = "Example: swarmlab drill stack.yml --patch fixes.patch\nManual: swarmlab docs drill")]
 pub struct DrillArgs {
     /// Stack files, merged as by `docker stack deploy -c A -c B`; `-` is standard input.
     #[arg(required = true)]
@@ -54,9 +56,9 @@ pub struct DrillArgs {
     /// Fail if more requests than this to one service fail in any experiment but the quorum loss.
     #[arg(long, value_name = "N")]
     pub max_failed_requests: Option<u64>,
-    /// Fail if a finding has one of these impacts: data, outage or hardening.
+    /// The impacts that fail the drill: data, outage, hardening, or none [default: data,outage].
     #[arg(long, value_name = "IMPACTS", value_delimiter = ',', value_parser = impact)]
-    pub fail_on: Vec<Impact>,
+    pub fail_on: Vec<ImpactOrNone>,
     /// Fail if there is any finding.
     #[arg(long)]
     pub strict: bool,
@@ -101,7 +103,9 @@ fn stack_name(text: &str) -> Result<String, String> {
     if valid { Ok(text.into()) } else { Err("expected letters, digits, `-` and `_`".into()) }
 }
 
-fn impact(text: &str) -> Result<Impact, String> {
-    let expected = || format!("expected one of {}", Impact::ALL.map(Impact::name).join(", "));
-    Impact::ALL.into_iter().find(|impact| impact.name() == text.trim()).ok_or_else(expected)
+fn impact(text: &str) -> Result<ImpactOrNone, String> {
+    match Impact::ALL.into_iter().find(|impact| impact.name() == text.trim()) {
+        None if text.trim() != "none" => Err(format!("expected {} or none", Impact::ALL.map(Impact::name).join(", "))),
+        impact => Ok(impact),
+    }
 }

@@ -100,7 +100,7 @@ fn try_drill(args: &DrillArgs, folders: &Folders, inputs: &Inputs) -> Result<u8,
         & write_output(&args.report, &|| report.to_html())
         & write_output(&args.sarif, &|| format!("{}\n", report.to_sarif(&folders.directory, &folders.root)))
         & base.write(args, &report.to_patch(&|file| base.name(file)), !report.patch_prerequisites().is_empty());
-    Ok(if written { u8::from(!report.passed()) } else { 2 })
+    Ok(if written { u8::from(report.failed()) } else { 2 })
 }
 
 /// Keeps the experiments that start with one of `prefixes`, and a deployment that has failed.
@@ -176,7 +176,10 @@ fn run<'a>(drill: &'a Drill, seeds: &[u64], args: &DrillArgs, workers: &Workers)
     }
     let mut report = Report::new(drill);
     (report.max_outage, report.max_failed_requests) = (args.max_outage, args.max_failed_requests);
-    (report.strict, report.fail_on) = (args.strict, args.fail_on.clone());
+    report.strict = args.strict;
+    if !args.fail_on.is_empty() {
+        report.fail_on = args.fail_on.iter().flatten().copied().collect();
+    }
     report.width = Some(super::help_width());
     report.is_patch_requested = args.patch.is_some();
     run_each(workers, "experiments", &drill.runs(seeds), &mut |experiment, seed, measurement| {
@@ -233,7 +236,14 @@ pub(super) fn confidential_configs(drill: &Drill) -> BTreeMap<String, String> {
     names
 }
 
-/// Writes the scenarios. A file with other content is kept as a backup, because the user may have edited it.
+/// Keeps a file that `text` is about to replace, because the user may have edited it. Returns the backup.
+fn back_up_unless_equal(path: &Path, text: &str) -> Result<Option<PathBuf>, String> {
+    let has_other_content =
+        path.is_file() && !std::fs::read(path).is_ok_and(|old| old.is_empty() || old == text.as_bytes());
+    has_other_content.then(|| output::back_up(path)).transpose()
+}
+
+/// Writes the scenarios, with a backup of each file that had other content.
 fn export(drill: &Drill, folder: &Path, inputs: &[PathBuf]) -> Result<(), String> {
     let inputs: Vec<PathBuf> = inputs.iter().filter_map(|path| path.canonicalize().ok()).collect();
     let confidential = confidential_configs(drill);
@@ -244,9 +254,7 @@ fn export(drill: &Drill, folder: &Path, inputs: &[PathBuf]) -> Result<(), String
         if path.canonicalize().is_ok_and(|path| inputs.contains(&path)) {
             return Err(failed("is an input of this drill; choose another --out".into()));
         }
-        if path.is_file() && !std::fs::read(&path).is_ok_and(|old| old == text.as_bytes()) {
-            output::announce(&path, Ok(Some(output::back_up(&path).map_err(failed)?)));
-        }
+        output::announce(&path, Ok(back_up_unless_equal(&path, &text).map_err(failed)?));
         output::create_parent(&path)
             .and_then(|()| output::replace_guarded(&path, &text, is_confidential))
             .map_err(failed)?;

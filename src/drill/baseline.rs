@@ -2,7 +2,7 @@
 
 use super::cluster::Cluster;
 use super::experiment::{self, Experiment};
-use super::findings::Finding;
+use super::findings::{Finding, restart_limit};
 use super::images;
 use super::measure::ServiceResult;
 use super::ports;
@@ -85,10 +85,6 @@ impl Baseline {
         self.is_deployed && (self.failed.is_empty() || !self.profiles.is_empty())
     }
 
-    pub fn lacks_resources(&self) -> bool {
-        self.results.iter().any(|result| result.pending && result.problem.contains("insufficient resources"))
-    }
-
     /// When every service has started, with a margin for other seeds.
     pub fn settled(&self) -> Duration {
         self.profiles.iter().map(Profile::time_to_answer).max().unwrap_or(Duration::ZERO) * 3 / 2
@@ -120,12 +116,14 @@ impl Baseline {
                 }
                 continue;
             };
+            findings.extend(restart_limit(service));
             findings.extend(ports::closed_port(stack, service, container));
             findings.extend(proxies::missing_certificate(service, container, session.world()));
             findings.extend(old_api_client(&session, service, container));
             findings.extend(proxies::unread_labels(stack, service, container));
             let has_guessed_ports = ports::are_guessed(container) || images::borrows_ports(service, &stack.services);
-            if has_guessed_ports && cluster.catalogue.contents(&service.image).stated_ports.is_none() {
+            let is_stated = cluster.catalogue.contents(&service.image).stated_ports.is_some();
+            if has_guessed_ports && !is_stated && !ports::are_probed(service, container) {
                 guessed.insert(name.clone());
             }
             if service.is_single_writer() {
@@ -270,7 +268,7 @@ impl Baseline {
                 finding.declaration = Some("if your swarm has no workers, set their number to 0".into());
             }
             let sees_own_node = self.profiles.iter().any(|it| it.service.name == service.name && it.sees_own_node);
-            if sees_own_node && cluster.is_generated && cluster.hosts.len() > 1 {
+            if sees_own_node && cluster.guesses_workers {
                 finding.always_fails = Some(false);
                 finding.declaration =
                     Some("if your swarm is a single host, set the managers to 1 and the workers to 0".into());
@@ -291,7 +289,7 @@ fn called_services(stack: &Stack, caller: &Service, container: &Container) -> BT
 /// Whether a service that could run on a manager runs on a worker, which the real swarm may not have.
 fn is_on_guessed_worker(cluster: &Cluster, service: &Service, result: &ServiceResult) -> bool {
     let managers = cluster.managers();
-    cluster.is_generated
+    cluster.guesses_workers
         && result.hosts.iter().any(|host| !managers.contains(&host.as_str()))
         && cluster
             .hosts

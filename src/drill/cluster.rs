@@ -12,6 +12,8 @@ const DEFAULT_MANAGERS: usize = 3;
 const DEFAULT_WORKERS: usize = 3;
 const DEFAULT_CPUS: i64 = 4;
 const DEFAULT_MEMORY_GIB: i64 = 8;
+/// No amount of a generated node exceeds this, so that it stays a valid number in nano-CPUs and in bytes.
+const MAX_AMOUNT: i64 = 1 << 20;
 /// Every node adds experiments and makes each of them slower.
 const MAX_NODES: usize = 200;
 
@@ -133,8 +135,7 @@ struct Demand {
 impl Demand {
     fn of(service: &Service, all: &[&Service]) -> Self {
         let (placement, replicas) = (service.placement(), service.replicas().unwrap_or(1).clamp(1, 1 << 20));
-        let per_node = if service.has_host_port() { 1 } else { placement.max_replicas as usize };
-        let needed = if per_node == 0 { 1 } else { replicas.div_ceil(per_node) };
+        let needed = service.tasks_per_node().map_or(1, |limit| replicas.div_ceil(limit));
         let constraints = placement.constraints.iter().filter_map(|text| Constraint::parse(text).ok()).collect();
         let marks_data = |label: &String| {
             let is_pinned = |other: &&Service| other.has_local_data() && other.placement().constraints.contains(label);
@@ -144,7 +145,7 @@ impl Demand {
         let (needed, wanted) = match service.has_local_data() {
             true => (needed, replicas),
             false if placement.constraints.iter().any(marks_data) => (needed, needed),
-            false => (needed.max(2), replicas + 1),
+            false => (needed + 1, replicas + 1),
         };
         let is_labelled = placement.constraints.iter().any(|it| it.contains(".labels.") && it.contains("=="));
         let ports = service.host_ports().filter(|_| is_labelled).collect();
@@ -173,6 +174,42 @@ impl Demand {
     }
 }
 
+/// The resources of each generated node.
+struct Size {
+    cpus: i64,
+    memory_gib: i64,
+    /// As `KIND=AMOUNT`.
+    generic: Vec<String>,
+}
+
+impl Size {
+    /// One node can take all tasks at once, so no placement and no lost node makes a guessed size a finding.
+    fn fitting(services: &[&Service]) -> Self {
+        let (mut nano_cpus, mut bytes, mut highest_cpu_limit) = (0_i64, 0_i64, 0);
+        let mut generic: BTreeMap<&str, i64> = BTreeMap::new();
+        for service in services {
+            let Some(resources) = &service.spec.task_template.resources else { continue };
+            // The daemon refuses a limit above the CPUs of its host.
+            highest_cpu_limit = highest_cpu_limit.max(resources.limits.as_ref().map_or(0, |it| it.nano_cpus));
+            let Some(reserved) = &resources.reservations else { continue };
+            // A fix may add a second replica, and a start-first update runs each task twice.
+            let tasks = 2 * service.replicas().unwrap_or(1).clamp(2, MAX_AMOUNT as usize) as i64;
+            let add = |sum: &mut i64, amount: i64| *sum = sum.saturating_add(amount.saturating_mul(tasks));
+            add(&mut nano_cpus, reserved.nano_cpus);
+            add(&mut bytes, reserved.memory_bytes);
+            for wanted in reserved.generic_resources.iter().filter_map(|it| it.discrete_resource_spec.as_ref()) {
+                add(generic.entry(&wanted.kind).or_default(), wanted.value);
+            }
+        }
+        let whole = |amount: i64, unit: i64| ((amount.max(1) - 1) / unit + 1).min(MAX_AMOUNT);
+        Self {
+            cpus: whole(nano_cpus.max(highest_cpu_limit), 1_000_000_000).max(DEFAULT_CPUS),
+            memory_gib: whole(bytes, 1 << 30).max(DEFAULT_MEMORY_GIB),
+            generic: generic.iter().map(|(kind, amount)| format!("{kind}={}", whole(*amount, 1))).collect(),
+        }
+    }
+}
+
 /// Names the remaining nodes m1, w1 and so on.
 fn name_nodes(nodes: &mut [Node]) {
     for index in 0..nodes.len() {
@@ -190,6 +227,9 @@ pub(super) struct Cluster {
     pub images: toml::Table,
     pub catalogue: Catalogue,
     pub is_generated: bool,
+    /// The user has given neither a cluster nor the number of these nodes.
+    pub guesses_managers: bool,
+    pub guesses_workers: bool,
     /// The host names of the real cluster or of the stack's constraints.
     real_names: Vec<String>,
     /// The members of the swarm, at least one of which is a manager.
@@ -207,7 +247,7 @@ impl Cluster {
         self.real_names.iter().find(|real| host_name(real) == simulated).map_or(simulated, String::as_str)
     }
 
-    pub fn generate(options: &Options, services: &[&Service], doublings: u32) -> Result<Self, String> {
+    pub fn generate(options: &Options, services: &[&Service]) -> Result<Self, String> {
         let managers = options.managers.unwrap_or(DEFAULT_MANAGERS);
         let workers = options.workers.unwrap_or(DEFAULT_WORKERS);
         check_size(managers, managers.saturating_add(workers))?;
@@ -229,8 +269,6 @@ impl Cluster {
         }
         name_nodes(&mut nodes);
 
-        let (mut cpus, mut memory) = (DEFAULT_CPUS, DEFAULT_MEMORY_GIB);
-        let mut generic: Vec<(&str, i64)> = Vec::new();
         for service in services {
             for preference in service.placement().preferences.iter().map(|it| &it.spread.spread_descriptor) {
                 for (node, value) in nodes.iter_mut().zip(["group-1", "group-2", "group-3"].iter().cycle()) {
@@ -239,19 +277,8 @@ impl Cluster {
                     }
                 }
             }
-            let resources = service.spec.task_template.resources.as_ref();
-            let Some(reserved) = resources.and_then(|it| it.reservations.as_ref()) else { continue };
-            cpus = cpus.max((reserved.nano_cpus.max(1) - 1) / 1_000_000_000 + 1).min(256);
-            memory = memory.max(((reserved.memory_bytes.max(1) - 1) >> 30) + 1).min(1_024);
-            for wanted in reserved.generic_resources.iter().filter_map(|it| it.discrete_resource_spec.as_ref()) {
-                match generic.iter_mut().find(|(kind, _)| *kind == wanted.kind) {
-                    Some((_, amount)) => *amount = amount.saturating_add(wanted.value),
-                    None => generic.push((&wanted.kind, wanted.value)),
-                }
-            }
         }
-        let (cpus, memory) = (cpus << doublings, memory << doublings);
-        let generic: Vec<_> = generic.iter().map(|(kind, amount)| format!("{kind}={}", amount << doublings)).collect();
+        let Size { cpus, memory_gib: memory, generic } = Size::fitting(services);
         let mut assumptions =
             vec![format!("each node has {cpus} CPUs and {memory} GiB of memory, and runs only this stack")];
         assumptions.extend(generic.iter().map(|resource| format!("each node offers the generic resource {resource}")));
@@ -266,7 +293,13 @@ impl Cluster {
         assumptions.extend(holders.iter().map(|(label, names)| format!("{label} is set on {}", names.join(", "))));
         let toml = nodes.iter().map(|node| node.to_toml(cpus * 1_000_000_000, memory << 30, &generic)).collect();
         let real_names = services.iter().flat_map(|service| service.named_hosts.clone()).collect();
-        Ok(Self { is_generated: true, real_names, ..Self::checked("the generated cluster", toml, assumptions)? })
+        Ok(Self {
+            is_generated: true,
+            guesses_managers: options.managers.is_none(),
+            guesses_workers: options.workers.is_none(),
+            real_names,
+            ..Self::checked("the generated cluster", toml, assumptions)?
+        })
     }
 
     pub fn read(path: &str, read: ReadFile) -> Result<Self, String> {
@@ -291,8 +324,17 @@ impl Cluster {
     fn checked(origin: &str, toml: String, assumptions: Vec<String>) -> Result<Self, String> {
         let mut hosts = parse(origin, &toml)?.cluster.hosts.clone();
         hosts.retain(|host| host.role != HostRole::Alone);
-        let (images, catalogue) = (toml::Table::new(), built_in_images());
-        let cluster = Self { toml, images, catalogue, is_generated: false, real_names: Vec::new(), hosts, assumptions };
+        let cluster = Self {
+            toml,
+            images: toml::Table::new(),
+            catalogue: built_in_images(),
+            is_generated: false,
+            guesses_managers: false,
+            guesses_workers: false,
+            real_names: Vec::new(),
+            hosts,
+            assumptions,
+        };
         check_size(cluster.managers().len(), cluster.hosts.len()).map_err(|problem| format!("{origin}: {problem}"))?;
         Ok(cluster)
     }

@@ -1,5 +1,6 @@
 //! The data mounts of a service in a stack file. `observe::storage` decides which those are.
 
+use super::drivers::Rejection;
 use crate::observe::storage::MountUser;
 pub(super) use crate::observe::storage::{is_config, is_custom_bind, last_name};
 use crate::swarm::api::Mount;
@@ -17,6 +18,7 @@ pub(super) struct Volume {
     /// Its key in the stack file.
     pub key: String,
     pub storage: Storage,
+    pub rejection: Option<Rejection>,
 }
 
 /// A named volume or a host folder that holds data.

@@ -43,7 +43,7 @@ pub(super) struct Finding {
     pub hint: Option<(&'static str, String)>,
     /// The fact that would make it false, and how to declare that. It starts with "if".
     pub declaration: Option<String>,
-    /// Replaces [`Rule::is_error`] where the evidence is stronger or weaker than usual.
+    /// Replaces [`Rule::always_fails`] where the evidence is stronger or weaker than usual.
     pub always_fails: Option<bool>,
     /// The labels of the volumes and folders that its message names.
     pub volumes: Vec<String>,
@@ -83,9 +83,9 @@ impl Finding {
         &RULES[self.rank()]
     }
 
-    /// Whether it always fails the drill.
-    pub fn is_error(&self) -> bool {
-        self.always_fails.unwrap_or(self.rule().is_error)
+    /// Whether it fails the drill whichever impacts the user has chosen.
+    pub fn always_fails(&self) -> bool {
+        self.always_fails.unwrap_or(self.rule().always_fails)
     }
 
     /// Also names those of these volumes that it lacks.
@@ -111,8 +111,9 @@ impl Finding {
         match self.id {
             "rollback-downtime" | "failed-requests" => Some("update-downtime"),
             "volume-left-behind" => Some("data-split"),
+            "no-spare-capacity" => Some("no-capacity"),
             // Nothing hides that a change does not arrive, unless the new file does not even start on its own.
-            "update-stuck" if self.is_error() => Some("not-converged"),
+            "update-stuck" if self.always_fails() => Some("not-converged"),
             "update-stuck" => Some("concurrent-writers"),
             "volume-ownership" => Some("not-converged"),
             _ => None,
@@ -124,6 +125,20 @@ impl Finding {
 pub(super) fn of_stack(drill: &Drill) -> Vec<Finding> {
     let about_data = drill.stack.services.iter().flat_map(|service| data::of_service(drill, service));
     drill.baseline_findings.iter().cloned().chain(about_data).collect()
+}
+
+/// A limit on the restarts of a long-running service, which no experiment reaches because each needs only one.
+///
+/// With another condition than `any`, the service may be meant to exit, and otherwise a reboot shows the same finding.
+pub(super) fn restart_limit(service: &Service) -> Option<Finding> {
+    let policy = service.restart_policy();
+    let attempts = policy.max_attempts.filter(|_| service.runs_out_of_restarts())?;
+    let message = format!(
+        "loses a task for good once Swarm has restarted it {}: without a window, max_attempts counts every crash and \
+         reboot since the service was last changed",
+        if attempts == 1 { "once".to_owned() } else { format!("{attempts} times") }
+    );
+    matches!(policy.condition.as_str(), "" | "any").then(|| Finding::new("not-restarted", service, message))
 }
 
 /// The findings of one run.
@@ -240,6 +255,11 @@ fn deploy_failed(drill: &Drill, error: &str) -> Finding {
 }
 
 fn of_service(drill: &Drill, experiment: &Experiment, service: &Service, result: &ServiceResult) -> Option<Finding> {
+    if let Some(rejection) = &service.rejection
+        && !result.converged
+    {
+        return Some(Finding::new("not-converged", service, format!("does not converge: {}", rejection.reason)));
+    }
     if experiment.kind == Kind::Change && !result.hosts_before.is_empty() && result.misses_release() {
         return Some(missed_change(service, result));
     }
@@ -400,7 +420,10 @@ fn node_failure(drill: &Drill, experiment: &Experiment, service: &Service, resul
         None if has_no_node && service.keeps_state() && !result.down && result.problem.contains("max replicas") => None,
         None if has_no_node => {
             let why = if result.pending { &result.problem } else { "no other node satisfies its constraints" };
-            found("no-capacity", format!("{running}: {why}"))
+            found(
+                if result.hosts.is_empty() || result.down { "no-capacity" } else { "no-spare-capacity" },
+                format!("{running}: {why}"),
+            )
         }
         None if policy.condition == "on-failure" && experiment.kind.is_restart() => {
             let why = "most servers exit with status 0 when they are stopped, which on-failure does not restart (on Docker, a race may spare them)";

@@ -7,12 +7,20 @@ use super::stand_in::Part;
 use crate::engine::Duration;
 use crate::swarm::daemon::image::facts::tags::intended_repository;
 use crate::swarm::daemon::image::schema::Definition;
-use crate::swarm::daemon::image::{Contents, built_in, familiar, repository, tag};
+use crate::swarm::daemon::image::{Catalogue, Contents, built_in, familiar, repository, tag};
 use std::collections::{BTreeMap, BTreeSet};
 use toml::{Table, Value};
 
 /// How long an unknown application takes to open its ports. Most take longer, so what fails here fails in practice.
 const TIME_TO_LISTEN: Duration = Duration::from_secs(2);
+
+/// The image of the catalogue of which an unknown one is an edition, as grafana/grafana-oss is.
+pub(super) fn main_edition(catalogue: &Catalogue, image: &str) -> Option<String> {
+    let name = repository(image);
+    let main = ["-oss", "-enterprise"].iter().find_map(|suffix| name.strip_suffix(suffix))?;
+    let main = image.replacen(name, main, 1);
+    (catalogue.described(image).is_none() && catalogue.contents(&main).is_catalogued()).then_some(main)
+}
 
 fn image(service: &Service) -> &str {
     &service.spec.task_template.container_spec.image

@@ -39,6 +39,14 @@ pub(super) fn are_guessed(container: &Container) -> bool {
     container.program.own && is_unknown && container.ports.is_none()
 }
 
+/// Whether its health check connects to the only port that clients are sent to, which shows that the server listens there.
+pub(super) fn are_probed(service: &Service, container: &Container) -> bool {
+    let Some(probed) = service.health_check().and_then(|check| probed_port(&check.test)) else { return false };
+    let published = published_ports(container).into_iter().map(|(_, target)| target);
+    let named = service.clients.routed.iter().chain(&service.clients.named).copied();
+    published.chain(named).all(|port| port == probed)
+}
+
 /// Whether the real container may listen on a port that is closed here.
 pub(super) fn may_open(service: &Service, container: &Container, port: u16) -> bool {
     if !container.program.own {

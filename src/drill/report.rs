@@ -12,6 +12,7 @@ mod patch;
 mod results;
 mod summary;
 mod text;
+mod verdict;
 mod verification;
 
 use super::experiment::Kind;
@@ -21,7 +22,6 @@ use super::fix::Fix;
 use super::fix::advice::{self, Advice};
 use super::fix::verify::result_of;
 use super::measure::ServiceResult;
-use super::untested::{Reason, Untested};
 use super::{Drill, Experiment, Measurement, dependants, redact};
 use crate::engine::Duration;
 use crate::observe::release::ReleaseState;
@@ -62,10 +62,6 @@ struct Entry {
 }
 
 impl Entry {
-    fn level(&self) -> &'static str {
-        if self.finding.is_error() { "error" } else { "warning" }
-    }
-
     fn message(&self) -> String {
         format!("{} {}", self.finding.service, redact::conceal(&self.finding.message)).trim_start().to_owned()
     }
@@ -93,8 +89,10 @@ impl Entry {
         let (result, kinds) =
             self.evidence.as_ref().map_or((None, &[][..]), |it| (it.result.as_ref(), it.kinds.as_slice()));
         self.advice = advice::of(drill, &self.finding, result, kinds);
-        (self.file, self.line) =
-            drill.stack.source.find(&format!("services.{}.{}", self.finding.service, self.advice.key));
+        let service = drill.stack.services.iter().find(|it| it.name == self.finding.service);
+        let rejection = service.and_then(|it| it.rejection.as_ref()).filter(|_| self.finding.id == "not-converged");
+        let own_path = || format!("services.{}.{}", self.finding.service, self.advice.key);
+        (self.file, self.line) = drill.stack.source.find(&rejection.map_or_else(own_path, |it| it.path.clone()));
     }
 }
 
@@ -173,7 +171,7 @@ impl<'a> Report<'a> {
             max_outage: None,
             max_failed_requests: None,
             strict: false,
-            fail_on: Vec::new(),
+            fail_on: Impact::HARMFUL.into(),
             is_patch_requested: false,
             width: None,
             drill,
@@ -353,20 +351,6 @@ impl<'a> Report<'a> {
         ignores.filter(|it| is_complete && could_match(it) && !is_used(it)).collect()
     }
 
-    fn fails(&self, entry: &Entry) -> bool {
-        self.strict || entry.finding.is_error() || self.fail_on.contains(&entry.impact())
-    }
-
-    /// Whether the stack converged and stayed within the limits.
-    pub fn passed(&self) -> bool {
-        !self.findings().iter().any(|entry| self.fails(entry)) && self.refused_placeholder().is_none()
-    }
-
-    /// A route on which a placeholder has answered for a service of the stack, if that fails the drill.
-    fn refused_placeholder(&self) -> Option<&Untested> {
-        self.drill.untested.iter().find(|it| self.strict && it.reason == Reason::DockerProvider)
-    }
-
     fn scope(&self) -> String {
         let Drill { stack, cluster, experiments, .. } = self.drill;
         let managers = cluster.managers().len();
@@ -397,7 +381,7 @@ impl<'a> Report<'a> {
                 let requests = if total == 0 { "-".into() } else { format!("{failed} of {total}") };
                 cells.push(vec![
                     row.kind.name().into(),
-                    time(row.outage, "stays down"),
+                    time(row.outage, self.results.lasting_words(&row.service, row.kind)),
                     requests,
                     time(row.recovery, "never"),
                     self.results.remarks(&row.service, row.kind),

@@ -2,6 +2,7 @@
 
 use super::clients::Clients;
 use super::data::{DataMount, last_name};
+use super::drivers::Rejection;
 use super::extension::Facts;
 use super::role::Role;
 use super::stand_in::Part;
@@ -24,6 +25,8 @@ pub(super) struct Service {
     pub image: String,
     pub user: String,
     pub replaced: Vec<Part>,
+    /// Why the daemon refuses its tasks, if a driver or its options are to blame.
+    pub rejection: Option<Rejection>,
     pub role: Role,
     pub facts: Facts,
     /// `None` unless it runs a server that keeps data of its own.
@@ -162,6 +165,18 @@ impl Service {
 
     pub fn restart_policy(&self) -> RestartPolicy {
         self.spec.task_template.restart_policy.clone().unwrap_or_default()
+    }
+
+    /// Whether Swarm counts its restarts towards `max_attempts` until the service is changed, however far apart they are.
+    pub fn runs_out_of_restarts(&self) -> bool {
+        let policy = self.restart_policy();
+        policy.max_attempts > Some(0) && policy.window.unwrap_or(0) == 0
+    }
+
+    /// The most tasks that one node can run, if its settings limit that.
+    pub fn tasks_per_node(&self) -> Option<usize> {
+        let limit = if self.has_host_port() { 1 } else { self.placement().max_replicas as usize };
+        (limit > 0).then_some(limit)
     }
 
     pub fn update_config(&self) -> Option<&UpdateConfig> {

@@ -2,12 +2,13 @@
 
 use super::clients::{self, Clients, flatten};
 use super::data::{Classifier, DataMount, PROJECT_FOLDER, Storage, Volume, is_custom_bind};
-use super::extension::{Extension, Facts};
+use super::drivers::{self, Rejection};
+use super::extension::Facts;
 use super::redact::Redactor;
 use super::role::{self, Role};
 use super::source::Source;
 use super::stand_in::{Part, StandIn};
-use super::{Options, ReadFile, cluster};
+use super::{Options, ReadFile, cluster, images};
 use crate::docker::compose::{self, Project, convert};
 use crate::observe::storage::MountUser;
 use crate::report::shell_word;
@@ -18,6 +19,7 @@ use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::image::Catalogue;
 use crate::swarm::daemon::image::facts::data::Store;
 use crate::swarm::daemon::tree::normalize_path;
+use crate::swarm::object::PluginKind;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -76,6 +78,11 @@ pub(super) fn simulated_path(path: &str, directory: &str) -> String {
     inside.map_or_else(|| path.to_owned(), |rest| format!("{PROJECT_FOLDER}{rest}"))
 }
 
+fn rejected_volume(service: &Service, surroundings: &Surroundings) -> Option<Rejection> {
+    let mounts = service.spec.task_template.container_spec.mounts.iter();
+    mounts.filter_map(|mount| surroundings.volumes.get(&mount.source)).find_map(|volume| volume.rejection.clone())
+}
+
 /// Protects values from a second interpolation.
 fn escape_dollars(value: &mut Value) {
     match value {
@@ -106,6 +113,7 @@ impl<'a> Loader<'a> {
         if project.services.is_empty() {
             return Err(in_files("the stack has no services".into()));
         }
+        self.replace_editions(&mut project);
         let mut surroundings = self.replace_networks(&mut project, &mut stack);
         if self.options.from.is_empty() || self.options.from == paths {
             for (name, service) in &project.services {
@@ -116,7 +124,7 @@ impl<'a> Loader<'a> {
         let mut read_mounts = self.read_proxy_mounts(&mut project, &stack.source);
         self.replace_files(label, &mut project, &mut stack).map_err(in_files)?;
         let extension = &stack.source.extension;
-        surroundings.volumes = self.replace_volumes(&mut project, extension);
+        surroundings.volumes = self.replace_volumes(&mut project, &stack.source);
         surroundings.shared_paths = extension.shared_paths.iter().map(|it| simulated_path(it, &directory)).collect();
         if extension.shared_paths.iter().any(|path| is_within(&directory, path)) {
             surroundings.shared_paths.push(PROJECT_FOLDER.into());
@@ -125,9 +133,12 @@ impl<'a> Loader<'a> {
         let originals = project.services.clone();
         let mut replaced = Vec::new();
         for (name, service) in &mut project.services {
-            replaced.push(self.rewrite_service(label, name, service, &directory));
+            let parts = self.rewrite_service(label, name, service, &directory);
+            let rejection = drivers::check_logging(&stack.source, name);
+            service.extend(rejection.iter().map(|it| ("logging".to_owned(), it.to_logging())));
+            replaced.push((parts, rejection));
         }
-        for ((name, original), replaced) in originals.iter().zip(replaced) {
+        for ((name, original), (replaced, rejection)) in originals.iter().zip(replaced) {
             let (file, line) = stack.source.find(&format!("services.{name}"));
             let clients = clients.remove(name).unwrap_or_default();
             let facts = stack.source.extension.facts.get(name).cloned().unwrap_or_default();
@@ -135,6 +146,7 @@ impl<'a> Loader<'a> {
             let service = service.map_err(|problem| format!("{file}:{line}: service {name}: {problem}"))?;
             stack.services.push(Service {
                 replaced,
+                rejection: rejection.or_else(|| rejected_volume(&service, &surroundings)),
                 read_mounts: read_mounts.remove(name).unwrap_or_default(),
                 ..service
             });
@@ -262,13 +274,27 @@ impl<'a> Loader<'a> {
         }
     }
 
+    fn replace_editions(&mut self, project: &mut Project) {
+        for (name, service) in &mut project.services {
+            let Some(main) = images::main_edition(&self.catalogue, text(service, "image")) else { continue };
+            self.assume(format!("service {name} behaves as if its image were {main}"));
+            let edition = service.insert("image".into(), main.into()).unwrap_or_default();
+            // A change of the edition alone must still restart it.
+            service.entry("labels").or_insert(Value::Null)["swarmlab.edition"] = edition;
+        }
+    }
+
     fn replace_networks(&mut self, project: &mut Project, stack: &mut Stack) -> Surroundings {
         if project.services.values().any(|it| it.get("networks").is_none_or(|all| all.get("default").is_some())) {
             project.networks.entry("default".into()).or_default();
         }
         for (name, network) in &mut project.networks {
             network.shift_remove("driver_opts");
-            if !matches!(text(network, "driver"), "" | "overlay" | "bridge" | "host") {
+            let driver = text(network, "driver");
+            // The simulated daemon judges these by itself.
+            let is_kept = matches!(driver, "" | "overlay" | "bridge" | "host" | "null")
+                || drivers::intended(PluginKind::Network, driver).is_some();
+            if !is_kept {
                 self.assume(format!("network {name} behaves like an overlay network"));
                 network.shift_remove("driver");
             }
@@ -327,7 +353,8 @@ impl<'a> Loader<'a> {
     }
 
     /// Makes every volume local, and returns the storage that each one stands for.
-    fn replace_volumes(&mut self, project: &mut Project, extension: &Extension) -> BTreeMap<String, Volume> {
+    fn replace_volumes(&mut self, project: &mut Project, source: &Source) -> BTreeMap<String, Volume> {
+        let extension = &source.extension;
         let mut storages = BTreeMap::new();
         for (key, volume) in &mut project.volumes {
             let options = volume.shift_remove("driver_opts").unwrap_or_default();
@@ -356,7 +383,12 @@ impl<'a> Loader<'a> {
             }
             let name = Some(text(volume, "name")).filter(|name| !name.is_empty());
             let name = name.map_or_else(|| convert::scoped(&self.options.name, key), str::to_owned);
-            storages.insert(name, Volume { key: key.clone(), storage });
+            let rejection = drivers::check_volume(source, key);
+            if let Some(Rejection { driver, options, .. }) = &rejection {
+                volume.insert("driver".into(), json!(driver));
+                volume.insert("driver_opts".into(), json!(options));
+            }
+            storages.insert(name, Volume { key: key.clone(), storage, rejection });
             if !driver.is_null() || !options.is_null() {
                 self.mark_replaced(key, volume, &json!([driver, options]));
             }
@@ -398,7 +430,7 @@ impl<'a> Loader<'a> {
         }
         let mut removed: Vec<Value> = service.shift_remove("logging").into_iter().collect();
         if !removed.is_empty() {
-            self.assume("logging drivers are installed and working on every node".into());
+            self.assume("logging plugins are installed on every node, and log servers are reachable".into());
         }
         let needed = self.stand_ins.get(label).into_iter().flatten().filter(|it| it.service == name);
         let mut parts: Vec<(Part, String)> = needed.map(|it| (it.part, format!(", because {}", it.reason))).collect();

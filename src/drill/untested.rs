@@ -1,4 +1,4 @@
-//! What a drill could not test about a stack's clients and data. It fails nothing, but the verdict names it.
+//! What a drill could not test about a stack's clients and data. It fails nothing, but every report names it.
 
 use super::baseline::Profile;
 use super::findings::has_unknown_folder;

@@ -32,6 +32,8 @@ mod tmpfs;
 mod validate;
 pub mod volumes;
 
+pub(crate) use validate::{logging::verify_log_options, volumes::verify_local_volume_options};
+
 /// File trees: a host's disk, or a container's writable layer.
 pub mod tree {
     pub use crate::swarm::filesystem::tree::*;

@@ -20,7 +20,7 @@ import yaml
 SWARMLAB = os.environ["SWARMLAB"]
 ROOT = Path(__file__).parent.parent.parent
 PACKAGE = "swarmlab-x86_64-unknown-linux-gnu"
-ARGS = "--fail-on data,outage --seeds 1..1 --workers 1 --managers 1"
+ARGS = "--seeds 1..1 --workers 1 --managers 1"
 
 WEB = "services:\n  web:\n    image: nginx:1.27\n    ports: ['80:80']\n"
 LOSES_DATA = "services:\n  db:\n    image: postgres:17\n    environment: [POSTGRES_PASSWORD=x]\n"

@@ -58,5 +58,5 @@ fn add_drill(
     let Some(report) = rehearse(&drill, args, &options, inputs)? else { return Ok(INTERRUPTED) };
     print(&report, args, folders);
     bundle.add(&options.files[0], &report, &|file| base.name(file));
-    Ok(u8::from(!report.passed()))
+    Ok(u8::from(report.failed()))
 }

@@ -1,14 +1,11 @@
 //! Writes the patch of `--patch`, and says how to apply it.
 
-use super::portable;
+use super::{back_up_unless_equal, portable};
 use crate::args::DrillArgs;
 use crate::command::output::{self, shell_word};
 use crate::command::results::{is_stdout, write_output};
 use crate::drill::Report;
-use crate::real_files::read_text;
 use std::path::{Path, PathBuf};
-
-const MAX_PATCH_BYTES: u64 = 16 << 20;
 
 /// `git apply` follows neither symbolic links nor `..`.
 fn resolve(path: &Path) -> PathBuf {
@@ -58,11 +55,9 @@ impl Base {
 }
 
 fn write(path: &Path, patch: &str) -> bool {
-    let is_earlier_patch =
-        || path.is_file() && read_text(path, MAX_PATCH_BYTES).is_ok_and(|old| old.starts_with(Report::PATCH_TITLE));
-    match patch.is_empty() && !is_stdout(path) && is_earlier_patch() {
-        // An empty file has no signature by which to recognise its predecessor.
-        true => output::announce(path, output::replace(path, "").map(|()| None)),
-        false => write_output(&Some(path.to_owned()), &|| patch.to_owned()),
+    if is_stdout(path) {
+        return write_output(&Some(path.to_owned()), &|| patch.to_owned());
     }
+    let backup = back_up_unless_equal(path, patch);
+    output::announce(path, backup.and_then(|backup| output::replace(path, patch).map(|()| backup)))
 }

@@ -27,6 +27,7 @@ const REPLICAS: &str = "deploy.replicas";
 const PER_NODE: &str = "deploy.placement.max_replicas_per_node";
 const CONDITION: &str = "deploy.restart_policy.condition";
 const MAX_ATTEMPTS: &str = "deploy.restart_policy.max_attempts";
+const WINDOW: &str = "deploy.restart_policy.window";
 pub(super) const CONSTRAINTS: &str = "deploy.placement.constraints";
 
 const HEALTH_CHECK: &str = "add a health check that passes only when the service can answer requests";
@@ -92,6 +93,10 @@ impl Advisor<'_> {
         let (service, result) = (self.service, self.result);
         let (key, text) = finding.hint.clone().unwrap_or_default();
         let hint = |fixes: Vec<Fix>| Advice { fixes, ..Advice::without_fix(key, &text) };
+        if let ("not-converged", Some(rejection)) = (finding.id, &service.rejection) {
+            let key = rejection.path.strip_prefix(&format!("services.{}.", service.name)).unwrap_or("volumes");
+            return Some(Advice::without_fix(key, &rejection.advice));
+        }
         Some(match finding.id {
             "not-converged" => match migration::of_service(self.drill, service).and_then(|change| change.hint) {
                 Some((key @ "image", text)) if !result.pending => Advice::without_fix(key, &text),
@@ -104,7 +109,7 @@ impl Advisor<'_> {
                 let fallback = "add a node, so that a new task fits beside the old one";
                 self.choose(ORDER, vec![vec![(ORDER, json!("stop-first"))]], fallback)
             }
-            "update-stuck" if finding.is_error() && !result.pending => self.failure_in_change(),
+            "update-stuck" if finding.always_fails() && !result.pending => self.failure_in_change(),
             "update-stuck" => self.failure_to_start(),
             "max-outage" => self.limit("--max-outage", kinds, false),
             "max-failed-requests" => self.limit("--max-failed-requests", kinds, true),
@@ -129,9 +134,11 @@ impl Advisor<'_> {
             }
             "rollback-stuck" | "not-restarted" => {
                 let fallback = "let Swarm restart it whenever it stops, unless it is meant to exit";
-                // A limit on the attempts is the user's choice, and mostly not the cause.
-                let condition = self.restarts().into_iter().filter(|(key, _)| *key == CONDITION).collect();
-                self.choose(CONDITION, vec![condition, self.restarts()], fallback)
+                // A limit on the attempts is the user's choice, which a window confines to a loop of crashes.
+                let mut within_limit = self.restarts();
+                within_limit.retain(|(key, _)| *key == CONDITION);
+                within_limit.extend(service.runs_out_of_restarts().then(|| (WINDOW, json!("120s"))));
+                self.choose(CONDITION, vec![within_limit, self.restarts()], fallback)
             }
             "no-rollback" => {
                 let longer = [self.rollback(), vec![("deploy.update_config.monitor", json!("30s"))]].concat();
@@ -142,7 +149,7 @@ impl Advisor<'_> {
                 let fallback = "watch each update, and run `docker service rollback` if it fails";
                 self.choose(FAILURE_ACTION, candidates, fallback)
             }
-            "no-capacity" => self.placement(),
+            "no-capacity" | "no-spare-capacity" => self.placement(),
             "single-point-of-failure" if result.hosts_before.windows(2).any(|pair| pair[0] != pair[1]) => {
                 Advice::without_fix("healthcheck", INDEPENDENT)
             }
@@ -209,10 +216,6 @@ impl Advisor<'_> {
                 false => "if two copies of the application can run at once",
             });
             fix.manual = self.risk_of_second_copy(sets(REPLICAS, json!(2))).map(String::from).or(fix.manual);
-        }
-        let keeps_limit = self.service.restart_policy().max_attempts > Some(0) && !sets(MAX_ATTEMPTS, json!(0));
-        if sets(CONDITION, json!("any")) && keeps_limit {
-            fix.condition.get_or_insert("if you accept that max_attempts still ends its restarts");
         }
         if sets(CONDITION, json!("any")) && self.may_be_one_shot() {
             fix.manual = Some("the drill cannot tell whether the service is meant to exit".into());

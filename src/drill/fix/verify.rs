@@ -325,7 +325,7 @@ impl Verifier<'_> {
                 .collect()
         };
         // An error fails the drill, and a stuck update blocks every later deployment, so neither is a fair price.
-        let is_unacceptable = seen.finding.is_error() || seen.finding.id == "update-stuck";
+        let is_unacceptable = seen.finding.always_fails() || seen.finding.id == "update-stuck";
         let is_worse = |index: &usize| is_unacceptable || seen.finding.rank() <= subjects[*index].finding.rank();
         let own = with_edit(&|service, _| service == seen.finding.service);
         if let Some(last) = own.iter().copied().rfind(is_worse) {

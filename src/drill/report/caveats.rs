@@ -5,11 +5,13 @@ use super::text::{MAX_LIST_CHARS, some_of};
 use crate::drill::fix::is_eligible;
 use crate::drill::proxies::relative_sources;
 use crate::drill::service::Service;
+use crate::drill::untested::{Reason, Untested};
 use crate::drill::{findings, labels};
 use crate::swarm::daemon::image::facts::tags::has_no_registry;
 use std::collections::BTreeSet;
 
-pub(super) const GIVE_CLUSTER: &str = "Give yours with --cluster, or one host with --managers 1 --workers 0.";
+pub(super) const GIVE_CLUSTER: &str = "Give yours with --cluster.";
+pub(super) const GIVE_CLUSTER_OR_HOST: &str = "Give yours with --cluster, or one host with --managers 1 --workers 0.";
 
 /// A sentence with a list, unless that is empty.
 fn listing(before: &str, items: impl IntoIterator<Item = impl AsRef<str>>, after: &str) -> Option<String> {
@@ -53,8 +55,16 @@ impl Report<'_> {
         self.untested_notes().into_iter().chain(self.caveats()).collect()
     }
 
+    /// What went untested. A finding about a service's data shows that its mounts were tested after all.
+    pub(super) fn untested(&self) -> impl Iterator<Item = &Untested> {
+        self.drill.untested.iter().filter(|untested| {
+            let mut own = self.entries.iter().filter(|entry| entry.finding.service == untested.service);
+            untested.reason != Reason::UnknownFolder || own.all(|entry| entry.impact() != findings::Impact::Data)
+        })
+    }
+
     pub(super) fn untested_notes(&self) -> Vec<String> {
-        let all = Vec::from_iter(&self.drill.untested);
+        let all = Vec::from_iter(self.untested());
         let mut notes = Vec::new();
         for group in all.chunk_by(|a, b| a.reason == b.reason) {
             let lead = format!("Not tested, because {}:", group[0].reason.explanation());
@@ -120,8 +130,22 @@ impl Report<'_> {
         if !cluster.is_generated || cluster.hosts.len() == 1 {
             return None;
         }
-        let pins = "The cluster is a guess. Data stays in place only if, as in the drill, just one node satisfies";
-        listing(pins, labels, &format!(" {GIVE_CLUSTER}")).or(Some(format!("The cluster is a guess. {GIVE_CLUSTER}")))
+        let pins = listing(" Data stays in place only if, as in the drill, just one node satisfies", labels, "");
+        let (guess, advice) = match (cluster.guesses_managers, cluster.guesses_workers) {
+            (false, false) => return Some(format!("The nodes' labels are a guess.{} {GIVE_CLUSTER}", pins?)),
+            (true, false) => ("The number of managers is a guess", GIVE_CLUSTER),
+            (false, true) => ("The number of workers is a guess", GIVE_CLUSTER),
+            (true, true) => ("The cluster is a guess", GIVE_CLUSTER_OR_HOST),
+        };
+        // Without that node, a start-first update would be stuck.
+        let has_spare = |service: &&Service| {
+            let nodes = cluster.hosts.iter().filter(|host| is_eligible(host, service)).count();
+            let room = service.tasks_per_node().map(|limit| limit.saturating_mul(nodes));
+            service.starts_first() && service.replicas().is_some_and(|replicas| replicas > 1 && room > Some(replicas))
+        };
+        let spares = services.iter().filter(has_spare).map(|service| &service.name);
+        let spares = listing(" It has a spare node for the start-first updates of", spares, "");
+        Some(format!("{guess}.{}{} {advice}", spares.unwrap_or_default(), pins.unwrap_or_default()))
     }
 
     /// Where a guess stands between the stack and a data finding.

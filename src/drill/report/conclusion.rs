@@ -2,6 +2,7 @@
 
 use super::results::Effect;
 use super::text::{clause, listed, opening_clause};
+use super::verdict::Status;
 use super::{Report, counted};
 use crate::drill::findings::{Finding, Impact};
 
@@ -15,20 +16,13 @@ fn impact_of(group: &Group<'_>) -> Impact {
     group[0].rule().impact
 }
 
-/// The value of `--fail-on` for some impacts.
-fn impact_list(impacts: &[Impact]) -> String {
-    let present = Impact::ALL.into_iter().filter(|impact| impacts.contains(impact));
-    Vec::from_iter(present.map(Impact::name)).join(",")
-}
-
 impl Report<'_> {
     /// The first line of a report, which scripts read.
     pub(super) fn verdict(&self) -> String {
-        let result = if self.passed() { "Passed" } else { "Failed" };
-        format!("{result} with {}.{}", self.counts(), self.untested_remark())
+        format!("{}.", self.result())
     }
 
-    /// The worst findings, of up to `max_rules`. It says "Passed" only if a gate was met, or if nothing was found.
+    /// The worst findings, of up to `max_rules`.
     pub(super) fn conclusion(&self, max_rules: usize) -> String {
         let worst = self.worst_findings(max_rules);
         let mut text = self.result();
@@ -42,7 +36,7 @@ impl Report<'_> {
         for sentence in further.chain(self.closing_remarks(&worst)) {
             text += &format!(" {sentence}");
         }
-        text + self.untested_remark()
+        text
     }
 
     /// What the conclusion adds to the verdict, for a document that shows both at its top.
@@ -52,60 +46,22 @@ impl Report<'_> {
         sentences.reduce(|text, next| format!("{text} {next}"))
     }
 
-    fn counts(&self) -> String {
+    /// The status, with the numbers of errors and warnings.
+    fn result(&self) -> String {
         let findings = self.findings();
-        let errors = findings.iter().filter(|entry| entry.finding.is_error()).count();
+        let errors = findings.iter().filter(|entry| self.fails(entry)).count();
         let counts = match (errors, findings.len() - errors) {
-            (0, 0) if !self.passed() => "an untested route, which --strict does not allow".to_owned(),
+            (0, 0) if self.failed() => "an untested route, which --strict does not allow".to_owned(),
             (0, 0) => "no findings".to_owned(),
             (errors, 0) => counted(errors, "error"),
-            (0, warnings) if self.strict => format!("{}, which --strict does not allow", counted(warnings, "warning")),
-            (0, warnings) if !self.passed() => {
-                let failing = findings.iter().filter(|entry| self.fails(entry)).count();
-                let which = if failing == warnings { "which".to_owned() } else { format!("{failing} of which") };
-                format!("{}, {which} --fail-on does not allow", counted(warnings, "warning"))
-            }
             (0, warnings) => counted(warnings, "warning"),
             (errors, warnings) => format!("{} and {}", counted(errors, "error"), counted(warnings, "warning")),
         };
+        let status = self.status().word();
         match self.ignored().len() {
-            0 => counts,
-            ignored => format!("{counts} ({ignored} ignored)"),
+            0 => format!("{status} with {counts}"),
+            ignored => format!("{status} with {counts} ({ignored} ignored)"),
         }
-    }
-
-    fn untested_remark(&self) -> &'static str {
-        if self.drill.untested.is_empty() { "" } else { " Parts of the stack went untested." }
-    }
-
-    /// The start of the conclusion.
-    fn result(&self) -> String {
-        let mut counts = self.counts();
-        let gates = self.gates();
-        if !self.passed() {
-            format!("Failed with {counts}")
-        } else if !gates.is_empty() {
-            format!("Passed {} with {counts}", gates.join(" "))
-        } else if self.entries.is_empty() && self.harm_to_data(&[]).is_empty() {
-            format!("Passed with {counts}")
-        } else {
-            counts[..1].make_ascii_uppercase();
-            counts
-        }
-    }
-
-    /// The flags with which the user has made the drill stricter.
-    fn gates(&self) -> Vec<String> {
-        let mut flags = Vec::new();
-        if self.strict {
-            flags.push("--strict".to_owned());
-        }
-        if !self.fail_on.is_empty() {
-            flags.push(format!("--fail-on {}", impact_list(&self.fail_on)));
-        }
-        flags.extend(self.max_outage.map(|limit| format!("--max-outage {limit}")));
-        flags.extend(self.max_failed_requests.map(|limit| format!("--max-failed-requests {limit}")));
-        flags
     }
 
     /// The most harmful group, and the next ones unless they are only hardening. Those that fail the drill come first.
@@ -130,7 +86,7 @@ impl Report<'_> {
         if remarks.is_empty() {
             remarks.extend(self.risk_to_data(&named));
         }
-        remarks.extend(self.failing_flag());
+        remarks.extend(self.accepted_outages(worst));
         remarks
     }
 
@@ -158,8 +114,13 @@ impl Report<'_> {
     fn unless_on_network_mount(&self) -> &'static str {
         let stranded = Vec::from_iter(self.results.suffering(Effect::DataLeftBehind));
         let services = self.drill.stack.services.iter().filter(|service| stranded.contains(&service.name.as_str()));
+        // Shared storage does not help if the change mounts another source, and such a finding offers no declaration.
+        let mut left_behind =
+            self.entries.iter().map(|entry| &entry.finding).filter(|it| it.id == "volume-left-behind");
+        let is_remounted = self.drill.previous.is_some() && left_behind.any(|it| it.declaration.is_none());
         let is_on_host_paths = !stranded.is_empty()
             && self.results.suffering(Effect::DataLost).next().is_none()
+            && !is_remounted
             && services.flat_map(|it| &it.data).all(|it| it.key.starts_with('/'));
         if is_on_host_paths { ", unless it is on a network mount" } else { "" }
     }
@@ -172,16 +133,12 @@ impl Report<'_> {
         Some(format!("A new task of {names} may start on a node without its data."))
     }
 
-    /// How to make the worst findings fail a drill that has passed. It keeps the impacts that the user has given.
-    fn failing_flag(&self) -> Option<String> {
-        let mut impacts = Vec::from_iter(self.findings().iter().map(|entry| entry.impact()));
-        if impacts.is_empty() || !self.passed() {
+    /// The lasting outages that keep a drill from passing, unless one of the `worst` findings is about an outage.
+    fn accepted_outages(&self, worst: &[Group<'_>]) -> Option<String> {
+        if self.status() != Status::Completed || worst.iter().any(|group| impact_of(group) == Impact::Outage) {
             return None;
         }
-        if impacts.iter().any(|impact| *impact != Impact::Hardening) {
-            impacts.retain(|impact| *impact != Impact::Hardening);
-        }
-        impacts.extend(&self.fail_on);
-        Some(format!("--fail-on {} would fail this drill.", impact_list(&impacts)))
+        let names = listed(self.lasting_outages().map(|outcome| outcome.service.as_str()))?;
+        Some(format!("In the drill, {names} had a lasting outage."))
     }
 }

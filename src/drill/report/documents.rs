@@ -39,7 +39,7 @@ impl Report<'_> {
         }
         let ranked = self.ranked();
         let finding = |entry: &Entry| {
-            let mut finding = json!(entry.view());
+            let mut finding = json!(entry.view(self.level(entry)));
             finding["rank"] = json!(ranked.iter().position(|it| std::ptr::eq(*it, entry)).map(|index| index + 1));
             finding
         };
@@ -61,6 +61,7 @@ impl Report<'_> {
         let mut json = json!({
             "stack": self.drill.stack.name,
             "passed": self.passed(),
+            "status": self.status().word().to_lowercase(),
             "runs": self.runs,
             "nodes": self.drill.cluster.hosts.iter().map(|host| host.name.as_str()).collect::<Value>(),
             "assumptions": self.assumptions(),
@@ -73,7 +74,7 @@ impl Report<'_> {
             "unused_ignores": self.unused_ignores().into_iter().map(ignore_json).collect::<Value>(),
             "revealed_by_patch": revealed.collect::<Value>(),
             "also_in_patch": follow_ups.collect::<Value>(),
-            "not_tested": self.drill.untested.iter().map(untested_json).collect::<Value>(),
+            "not_tested": self.untested().map(untested_json).collect::<Value>(),
             "caveats": self.caveats(),
             "results": self.results_json(),
         });
@@ -102,8 +103,14 @@ impl Report<'_> {
         }
         for name in self.drill.stack.services.iter().map(|service| &service.name) {
             let is_clean = self.entries.iter().all(|it| it.finding.service != *name);
-            if is_clean && self.rows.iter().any(|row| row.service == *name) {
-                let untested = self.drill.untested.iter().filter(|it| it.service == *name);
+            if !is_clean || self.rows.iter().all(|row| row.service != *name) {
+                continue;
+            }
+            if let Some(outage) = self.lasting_outages().find(|outcome| outcome.service == *name) {
+                let cause = outage.cause.as_ref().map(|cause| format!(", because of {cause}")).unwrap_or_default();
+                cases.push(Case::new(name, Status::Skipped, &format!("{name} stays down{cause}")));
+            } else {
+                let untested = self.untested().filter(|it| it.service == *name);
                 let notes =
                     untested.map(|it| format!("Not tested, because {}: {}.", it.reason.explanation(), it.label()));
                 cases.push(Case { notes: notes.collect(), ..Case::new(name, Status::Passed, "") });

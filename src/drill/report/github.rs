@@ -12,7 +12,7 @@ const SARIF_SCHEMA: &str = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errat
 /// Reported in place of findings, for a stack that cannot be read.
 const INVALID_INPUT: Rule = Rule {
     id: "invalid-input",
-    is_error: true,
+    always_fails: true,
     impact: Impact::Outage,
     summary: "The stack cannot be read, so it was not tested.",
     clause: "the stack cannot be read",
@@ -46,8 +46,8 @@ fn uri(path: &str) -> String {
 }
 
 /// Rules that were added after SARIF output was released. They come last, so that each `ruleIndex` keeps its meaning.
-const LATER_RULES: [&str; 5] =
-    ["engine-incompatible", "not-serving", "stops-serving", "database-changed", "misconfigured"];
+const LATER_RULES: [&str; 6] =
+    ["engine-incompatible", "not-serving", "stops-serving", "database-changed", "misconfigured", "no-spare-capacity"];
 
 fn rules() -> impl Iterator<Item = &'static Rule> {
     let first = RULES.iter().filter(|rule| !LATER_RULES.contains(&rule.id));
@@ -55,12 +55,12 @@ fn rules() -> impl Iterator<Item = &'static Rule> {
     first.chain([&INVALID_INPUT]).chain(later)
 }
 
-fn level(rule: &Rule) -> &'static str {
-    if rule.is_error { "error" } else { "warning" }
+fn default_level(rule: &Rule) -> &'static str {
+    if Impact::HARMFUL.contains(&rule.impact) { "error" } else { "warning" }
 }
 
 /// `identity` tells the result from the others in its file, on whichever line it is.
-fn result(rule: &Rule, (path, line): (&str, usize), text: &str, identity: &str) -> Value {
+fn result(rule: &Rule, level: &str, (path, line): (&str, usize), text: &str, identity: &str) -> Value {
     // Brackets would start a link.
     let text = text.replace('\\', "\\\\").replace('[', "\\[").replace(']', "\\]");
     let hash: String =
@@ -68,7 +68,7 @@ fn result(rule: &Rule, (path, line): (&str, usize), text: &str, identity: &str) 
     json!({
         "ruleId": rule.id,
         "ruleIndex": rules().position(|it| it.id == rule.id),
-        "level": level(rule),
+        "level": level,
         "message": { "text": text },
         "locations": [{ "physicalLocation": {
             "artifactLocation": { "uri": uri(path) },
@@ -81,7 +81,7 @@ fn result(rule: &Rule, (path, line): (&str, usize), text: &str, identity: &str) 
 }
 
 pub(super) fn invalid_result(repository: Repository, file: &str, line: usize, message: &str) -> Value {
-    result(&INVALID_INPUT, (&repository.path(file), line), message, INVALID_INPUT.id)
+    result(&INVALID_INPUT, "error", (&repository.path(file), line), message, INVALID_INPUT.id)
 }
 
 pub(super) fn invalid_annotation(repository: Repository, file: &str, line: usize, message: &str) -> String {
@@ -95,7 +95,7 @@ pub(super) fn log(results: Vec<Value>) -> Value {
             "shortDescription": { "text": rule.summary },
             "fullDescription": { "text": rule.summary },
             "help": { "text": format!("{} See `swarmlab docs drill`.", rule.help) },
-            "defaultConfiguration": { "level": level(rule) },
+            "defaultConfiguration": { "level": default_level(rule) },
             "properties": { "impact": rule.impact.name(), "tags": [rule.impact.name()] },
         })
     };
@@ -119,7 +119,7 @@ impl Report<'_> {
             let (finding, details) = (&entry.finding, entry.details());
             let text = format!("{}.\n{}", entry.message(), details.split_once('\n').unwrap_or_default().1.trim_end());
             let identity = format!("{}/{}/{}", self.drill.stack.name, finding.service, finding.id);
-            result(finding.rule(), (&repository.path(&entry.file), entry.line), &text, &identity)
+            result(finding.rule(), self.level(entry), (&repository.path(&entry.file), entry.line), &text, &identity)
         };
         self.ranked().into_iter().map(convert).collect()
     }
@@ -127,11 +127,10 @@ impl Report<'_> {
     /// A workflow command for each finding, with paths as in [`to_sarif`](Self::to_sarif).
     pub fn to_github_annotations(&self, directory: &str, root: &str) -> String {
         let annotate = |entry: &Entry| {
-            let (level, file) =
-                (if self.fails(entry) { "error" } else { "warning" }, Repository { directory, root }.path(&entry.file));
+            let file = Repository { directory, root }.path(&entry.file);
             let (title, message) =
                 (format!("drill: {}", entry.finding.id), format!("{}\n{}", entry.message(), entry.details()));
-            annotation(level, &file, entry.line, &title, message.trim_end())
+            annotation(self.level(entry), &file, entry.line, &title, message.trim_end())
         };
         self.ranked().into_iter().map(annotate).collect()
     }

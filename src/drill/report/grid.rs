@@ -1,7 +1,7 @@
 //! The results as a grid: a row for each service, and a column for each family of disruptions. Every report shows it.
 
 use super::Report;
-use super::results::{Basis, Effect, Outcome, length};
+use super::results::{Basis, Effect, End, Outcome, length};
 use super::text::listed;
 use crate::drill::experiment::Kind;
 use crate::drill::fix::is_eligible;
@@ -15,9 +15,11 @@ use std::collections::{BTreeMap, BTreeSet};
 /// An outage up to this long is little more than the restart of a container.
 const BRIEF_OUTAGE: Duration = Duration::from_secs(10);
 /// Follows a result that another service has caused.
-pub(super) const INDUCED: &str = "*";
+pub(super) const INDUCED: char = '*';
+/// Follows a result that is taken over from a database, and was not measured.
+pub(super) const ASSUMED: char = '†';
 const AT_RISK: &str = "may strand data";
-const WAITS: &str = "waits for node";
+const AT_RISK_SHORT: &str = "may strand";
 const PARTIAL: &str = "partly tested";
 const WITHOUT_TRAFFIC: &str = "running";
 
@@ -118,12 +120,9 @@ fn harm(cells: &[GridCell]) -> Reverse<Vec<(GridTone, Option<Effect>)>> {
     Reverse(all)
 }
 
-fn is_lasting(clients: &Outcome) -> bool {
-    GridTone::of(clients.effect) == GridTone::Bad
-}
-
-fn mark(outcome: &Outcome) -> &'static str {
-    if outcome.cause.is_some() { INDUCED } else { "" }
+fn mark(outcome: &Outcome) -> String {
+    let mark = if outcome.is_assumed { ASSUMED } else { INDUCED };
+    String::from_iter(outcome.cause.is_some().then_some(mark))
 }
 
 impl Report<'_> {
@@ -173,7 +172,10 @@ impl Report<'_> {
     fn availability(&self, service: &str, column: Column) -> Option<Outcome> {
         let measured = self.outcomes(service, column).filter(|it| it.effect.is_about_clients()).cloned();
         let outcomes = measured.chain(self.assumed_outcomes(service, column));
-        outcomes.max_by_key(|it| (GridTone::of(it.effect), it.effect, it.cause.is_none(), !it.is_assumed))
+        outcomes.max_by_key(|it| {
+            let is_endless = self.results.end_of(it, column).is_none();
+            (GridTone::of(it.effect), it.effect, is_endless, it.cause.is_none(), !it.is_assumed)
+        })
     }
 
     /// Whether the user has left out some experiments of a column.
@@ -202,17 +204,17 @@ impl Report<'_> {
 
     /// A harm to data and an outage, abbreviated. `None` unless the service was down.
     fn with_outage(&self, loss: &str, clients: &Outcome, column: Column) -> Option<String> {
-        let outage = if is_lasting(clients) { "stays down".to_owned() } else { self.outage_text(clients, column)? };
+        let outage = match self.results.end_of(clients, column) {
+            Some(end) => end.words().to_owned(),
+            None if clients.effect.is_lasting() => "stays down".to_owned(),
+            None => self.outage_text(clients, column)?,
+        };
         Some(format!("{loss}, {outage}{}", mark(clients)))
     }
 
     fn availability_text(&self, outcome: &Outcome, column: Column) -> String {
-        let measured = match &outcome.cause {
-            Some(store) if outcome.is_assumed => Outcome { service: store.clone(), cause: None, ..outcome.clone() },
-            _ => outcome.clone(),
-        };
-        if self.results.basis(&measured, column) == Some(Basis::WaitsForNode) {
-            return format!("{WAITS}{}", mark(outcome));
+        if let Some(end) = self.results.end_of(outcome, column) {
+            return format!("{}{}", end.words(), mark(outcome));
         }
         let time = self.outage_text(outcome, column).map(|time| format!(" {time}")).unwrap_or_default();
         format!("{}{time}{}", outcome.effect.words(), mark(outcome))
@@ -231,12 +233,12 @@ impl Report<'_> {
         lines.extend(is_at_risk.then(|| AT_RISK.to_owned()));
         let mut both = None;
         if let Some(clients) = clients {
-            let leads = is_lasting(clients) && caused < Some(Effect::DataOpenTwice);
+            let leads = clients.effect.is_lasting() && caused < Some(Effect::DataOpenTwice);
             let loss = match caused {
                 _ if leads => None,
                 Some(Effect::DataLeftBehind) => Some("stranded"),
                 Some(effect) => Some(effect.words()),
-                None => is_at_risk.then_some("may strand"),
+                None => is_at_risk.then_some(AT_RISK_SHORT),
             };
             both = loss.and_then(|loss| self.with_outage(loss, clients, column));
             lines.insert(if leads { 0 } else { lines.len() }, self.availability_text(clients, column));
@@ -245,8 +247,11 @@ impl Report<'_> {
         let Some(first) = lines.first() else { return self.unharmed_cell(service, column) };
         let timed = both.unwrap_or_else(|| first.clone());
         // Operators first ask what a lost node costs, and whether an outage ends.
-        let needs_outage = column == Column::NodeLost || clients.is_some_and(is_lasting);
-        let short = if needs_outage { timed.replace(", stays down", ", down") } else { first.clone() };
+        let needs_outage = column == Column::NodeLost || clients.is_some_and(|it| it.effect.is_lasting());
+        let mut short = if needs_outage { timed.clone() } else { first.replace(AT_RISK, AT_RISK_SHORT) };
+        for words in ["stays down", End::NodeReturns.words(), End::Rollback.words()] {
+            short = short.replace(&format!(", {words}"), ", down");
+        }
         let worst = caused.max(permanent.last().copied()).max(clients.map(|it| it.effect));
         let least = if is_at_risk { GridTone::Warn } else { GridTone::Brief };
         let tone = worst.map_or(least, GridTone::of).max(least);
@@ -345,7 +350,7 @@ impl Report<'_> {
             let verb = if clauses.is_empty() { " cannot serve" } else { "" };
             clauses.push(format!("{names}{verb} without {}", stores.join(" or ")));
         }
-        format!("{INDUCED} Assumed, and not simulated: {}.", clauses.join(", nor "))
+        format!("{ASSUMED} Assumed, and not simulated: {}.", clauses.join(", nor "))
     }
 
     /// Sentences on what is wrong without any disruption.

@@ -1,6 +1,6 @@
 //! The report as typed data, for the JSON report, the HTML report and the web page.
 
-use super::caveats::GIVE_CLUSTER;
+use super::caveats::{GIVE_CLUSTER, GIVE_CLUSTER_OR_HOST};
 use super::grid::Grid;
 use super::text::by_advice;
 use super::{Entry, Report};
@@ -9,8 +9,9 @@ use serde::Serialize;
 use std::collections::BTreeSet;
 
 /// Advice that names a flag, and its wording for the page, which has fields instead.
-const PAGE_WORDING: [(&str, &str); 4] = [
-    (GIVE_CLUSTER, "Set the numbers of managers and workers under Options."),
+const PAGE_WORDING: [(&str, &str); 5] = [
+    (GIVE_CLUSTER_OR_HOST, "Set the numbers of managers and workers under Options."),
+    (GIVE_CLUSTER, "`swarmlab drill --cluster` reads your real nodes."),
     ("add --stand-in ", "add a stand-in under Options for "),
     ("use --stand-in", "add a stand-in under Options"),
     ("--stand-in: ", "Stand-ins: "),
@@ -107,12 +108,12 @@ impl Outline {
 }
 
 impl Entry {
-    pub(super) fn view(&self) -> FindingView {
+    pub(super) fn view(&self, level: &'static str) -> FindingView {
         let (Self { finding, advice, .. }, fix) = (self, self.advice.fixes.first());
         let (experiment, seed) = self.evidence.as_ref().map_or(("", 0), |it| (it.experiment.as_str(), it.seed));
         FindingView {
             id: finding.id,
-            level: self.level(),
+            level,
             impact: self.impact().name(),
             service: finding.service.clone(),
             message: self.message(),
@@ -136,11 +137,11 @@ impl Report<'_> {
     pub(super) fn finding_groups(&self) -> Vec<FindingGroup> {
         let part = |entries: &Vec<&Entry>| FindingPart {
             label: entries[0].advice_label(),
-            findings: entries.iter().map(|entry| entry.view()).collect(),
+            findings: entries.iter().map(|entry| entry.view(self.level(entry))).collect(),
         };
         let group = |group: &Vec<&Entry>| FindingGroup {
             id: group[0].finding.id,
-            level: group[0].level(),
+            level: self.level(group[0]),
             impact: group[0].impact().name(),
             summary: group[0].finding.rule().summary,
             parts: by_advice(group).iter().map(part).collect(),

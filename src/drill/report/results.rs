@@ -8,6 +8,7 @@ use crate::drill::measure::{Harm, ServiceResult};
 use crate::drill::service::Service;
 use crate::drill::{Experiment, Measurement};
 use crate::engine::Duration;
+use crate::observe::release::ReleaseState;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,7 +39,7 @@ impl Effect {
             "deploy-failed" => Self::Rejected,
             "not-converged" => Self::DoesNotStart,
             "not-serving" | "stops-serving" => Self::KeepsFailing,
-            "closed-port" if finding.is_error() => Self::KeepsFailing,
+            "closed-port" if finding.always_fails() => Self::KeepsFailing,
             "misconfigured" | "engine-incompatible" => Self::Misconfigured,
             "concurrent-writers" => Self::DataOpenTwice,
             "data-split" => Self::DataSplit,
@@ -71,6 +72,11 @@ impl Effect {
 
     pub fn is_about_clients(self) -> bool {
         self < Self::DataOpenTwice && self != Self::Misconfigured
+    }
+
+    /// Whether clients are still not served when the run ends.
+    pub fn is_lasting(self) -> bool {
+        self.is_about_clients() && self >= Self::Clients(Harm::StaysDown)
     }
 
     pub fn outage(self) -> Option<Duration> {
@@ -110,9 +116,31 @@ impl Outcome {
         self.service == other.service && has_cause && self.effect.covers(other.effect)
     }
 
-    fn to_json(&self) -> Value {
+    fn to_json(&self, end: Option<End>) -> Value {
         let seconds = self.effect.outage().map(|outage| outage.as_millis() as f64 / 1e3);
-        json!({ "service": self.service, "effect": self.effect.names().0, "seconds": seconds, "cause": self.cause })
+        let (effect, until) = (self.effect.names().0, end.map(|end| end.names().0));
+        json!({ "service": self.service, "effect": effect, "seconds": seconds, "cause": self.cause, "until": until })
+    }
+}
+
+/// The undoing of the disruption for which a service that stays down is waiting. Such an outage fails no drill.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum End {
+    NodeReturns,
+    Rollback,
+}
+
+impl End {
+    /// Its value in JSON, and its words in the grid.
+    fn names(self) -> (&'static str, &'static str) {
+        match self {
+            Self::NodeReturns => ("node-returns", "waits for node"),
+            Self::Rollback => ("rollback", "until rolled back"),
+        }
+    }
+
+    pub fn words(self) -> &'static str {
+        self.names().1
     }
 }
 
@@ -120,20 +148,35 @@ impl Outcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Basis {
     WaitsForNode,
+    /// Nobody has reversed a bad release.
+    NoRollback,
+    /// Nor should Swarm do that by itself.
     ManualRollback,
     Unexplained,
     Finding,
 }
 
 impl Basis {
-    /// `findings` are those of the run.
-    fn of(column: Column, service: &Service, result: &ServiceResult, findings: &[Finding]) -> Self {
-        let mut own = findings.iter().filter(|it| it.service == service.name && it.rule().impact != Impact::Data);
-        match column {
-            _ if own.next().is_some() || service.fails_from_start => Self::Finding,
-            Column::NodeLost if result.pending || service.is_global() => Self::WaitsForNode,
-            Column::BadRelease if rolls_back_by_hand(service) => Self::ManualRollback,
-            _ => Self::Unexplained,
+    /// `findings` are those of the run, and `unreversed` is the service whose bad release was not rolled back in it.
+    fn of(
+        column: Column,
+        (service, result): (&Service, &ServiceResult),
+        findings: &[Finding],
+        unreversed: Option<&Service>,
+    ) -> Self {
+        let own = findings.iter().filter(|it| it.service == service.name && it.rule().impact != Impact::Data);
+        let own = Vec::from_iter(own.map(|finding| finding.id));
+        if service.fails_from_start || own.contains(&"stops-serving") {
+            return Self::Finding;
+        }
+        match unreversed {
+            Some(broken) if broken.name == service.name && own.is_empty() && rolls_back_by_hand(service) => {
+                Self::ManualRollback
+            }
+            Some(_) => Self::NoRollback,
+            None if !own.is_empty() => Self::Finding,
+            None if column == Column::NodeLost && (result.pending || service.is_global()) => Self::WaitsForNode,
+            None => Self::Unexplained,
         }
     }
 }
@@ -164,6 +207,30 @@ impl Results {
             return None;
         }
         self.bases.get(&(column, outcome.service.clone())).copied()
+    }
+
+    /// What would end an outage that lasts. That of a caller or a proxy ends with that of its cause.
+    pub fn end_of(&self, outcome: &Outcome, column: Column) -> Option<End> {
+        if outcome.effect != Effect::Clients(Harm::StaysDown) {
+            return None;
+        }
+        match self.bases.get(&(column, outcome.cause.as_ref().unwrap_or(&outcome.service).clone()))? {
+            Basis::WaitsForNode => Some(End::NodeReturns),
+            Basis::ManualRollback | Basis::NoRollback => Some(End::Rollback),
+            Basis::Unexplained | Basis::Finding => None,
+        }
+    }
+
+    /// What a table says about a service that is still down at the end of one kind of experiment.
+    pub fn lasting_words(&self, service: &str, kind: Kind) -> &'static str {
+        let own = self.by_kind.get(&kind).into_iter().flatten().filter(|it| it.service == service);
+        let ends = own.filter(|it| it.effect.is_lasting()).map(|it| self.end_of(it, Column::of(kind)));
+        let end = ends.min_by_key(Option::is_some).flatten();
+        end.map_or(Effect::Clients(Harm::StaysDown).words(), End::words)
+    }
+
+    fn add_basis(&mut self, column: Column, service: &str, basis: Basis) {
+        self.bases.entry((column, service.to_owned())).and_modify(|old| *old = basis.max(*old)).or_insert(basis);
     }
 
     /// Whether a service has this effect without any disruption.
@@ -211,18 +278,23 @@ impl Results {
         let kind = experiment.kind;
         let column = Column::of(kind);
         self.by_kind.entry(kind).or_default();
+        let broken = experiment.results(measurement).find(|(it, _)| experiment.broken.as_ref() == Some(&it.name));
+        let unreversed = broken.filter(|(_, result)| result.release != ReleaseState::RolledBack).map(|(it, _)| it);
         for (service, result) in experiment.results(measurement) {
             let name = service.name.as_str();
             for (culprit, harm) in &result.harms {
                 let cause = (culprit != name).then(|| culprit.clone());
+                // A proxy can stay down although its broken backend has kept a task.
+                if *harm == Harm::StaysDown && unreversed.is_some() && cause.is_some() {
+                    self.add_basis(column, culprit, Basis::NoRollback);
+                }
                 self.add(kind, Outcome { cause, ..Outcome::own(name, Effect::Clients(*harm)) });
             }
             if result.recovery.is_none() && !result.down && result.hosts.len() < result.hosts_before.len() {
                 self.add(kind, Outcome::own(name, Effect::LacksReplicas));
             }
             if result.harms.get(name) == Some(&Harm::StaysDown) {
-                let basis = Basis::of(column, service, result, findings);
-                self.bases.entry((column, name.to_owned())).and_modify(|old| *old = basis.max(*old)).or_insert(basis);
+                self.add_basis(column, name, Basis::of(column, (service, result), findings, unreversed));
             }
             if result.survivors < result.hosts_before.len() {
                 self.replaced.insert((column, name.to_owned()));
@@ -236,7 +308,10 @@ impl Results {
 
 impl Report<'_> {
     pub(super) fn results_json(&self) -> Value {
-        let kinds = self.results.by_kind.iter();
-        kinds.map(|(kind, outcomes)| (kind.name(), outcomes.iter().map(Outcome::to_json).collect::<Value>())).collect()
+        let of_kind = |(kind, outcomes): (&Kind, &Vec<Outcome>)| {
+            let all = outcomes.iter().map(|it| it.to_json(self.results.end_of(it, Column::of(*kind))));
+            (kind.name(), all.collect::<Value>())
+        };
+        self.results.by_kind.iter().map(of_kind).collect()
     }
 }

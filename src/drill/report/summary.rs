@@ -1,7 +1,7 @@
 //! The last screen of a report: the grid, the conclusion, and the next step.
 
 use super::conclusion::MAX_STATED;
-use super::grid::{Grid, GridCell, GridTone, INDUCED};
+use super::grid::{ASSUMED, Grid, GridCell, GridTone, INDUCED};
 use super::{Report, counted};
 use crate::drill::findings::Impact;
 use crate::report::ci::markdown;
@@ -12,7 +12,7 @@ use unicode_width::UnicodeWidthStr;
 const SCREEN_LINES: usize = 21;
 const GAP: usize = 2;
 /// A name is not abbreviated below this length, even if its row is then too long.
-const MIN_NAME_CHARS: usize = 12;
+const MIN_NAME_CHARS: usize = 10;
 
 fn widest(texts: &[String]) -> usize {
     texts.iter().map(|text| text.width()).max().unwrap_or(0)
@@ -43,7 +43,7 @@ impl Grid {
     fn omits_outage(&self, lines: &[String]) -> bool {
         self.rows.iter().zip(&lines[1..]).any(|((_, cells), line)| {
             let times = cells.iter().filter(|cell| cell.timed.contains('\u{a0}')).count();
-            line.split(' ').filter(|word| word.trim_end_matches([',', '*']) == "s").count() < times
+            line.split(' ').filter(|word| word.trim_end_matches([',', INDUCED, ASSUMED]) == "s").count() < times
         })
     }
 
@@ -98,8 +98,10 @@ impl Report<'_> {
         }
         let rows = grid.to_lines(self.columns());
         // A narrow cell may have left out the outage that has the mark.
-        if !rows.iter().any(|row| row.contains(INDUCED)) {
-            grid.notes.retain(|note| !note.starts_with(INDUCED));
+        for mark in [INDUCED, ASSUMED] {
+            if !rows.iter().any(|row| row.contains(mark)) {
+                grid.notes.retain(|note| !note.starts_with(mark));
+            }
         }
         if grid.omits_outage(&rows) {
             grid.notes.push("--verbose has the outages for which a cell has no room.".into());
@@ -131,7 +133,7 @@ impl Report<'_> {
             let has_patch = !self.is_patch_requested && !self.patched().is_empty();
             let others = if has_patch { ", and add --patch FILE for other fixes" } else { "" };
             format!("follow the advice {place} for {subject}{others}")
-        } else if self.drill.untested.iter().any(|it| it.reason.remedy().is_some()) {
+        } else if self.untested().any(|it| it.reason.remedy().is_some()) {
             "supply what was not tested, as described above".into()
         } else if self.drill.previous.is_some() {
             "run the drill without --from, to rehearse failures too".into()
@@ -160,7 +162,7 @@ impl Report<'_> {
             );
         }
         text += &format!("\n{}\n\n", markdown(&grid.notes.join(" ")));
-        for line in self.ranked().into_iter().map(|entry| entry.headline()).chain(self.remarks()) {
+        for line in self.ranked().into_iter().map(|entry| self.headline(entry)).chain(self.remarks()) {
             text += &format!("- {}\n", markdown(&line));
         }
         text

@@ -110,10 +110,6 @@ fn wrap(line: &str, width: usize) -> Vec<String> {
 }
 
 impl Entry {
-    pub(super) fn headline(&self) -> String {
-        format!("{}[{}]: {}", self.level(), self.finding.id, self.message())
-    }
-
     /// What introduces the text of the advice.
     pub(super) fn advice_label(&self) -> &'static str {
         match (self.advice.verified(), self.advice.fixes.is_empty()) {
@@ -210,12 +206,12 @@ fn partition<'a>(group: &[&'a Entry], is_alike: fn(&Entry, &Entry) -> bool) -> V
 }
 
 /// A line for each distinct message of one rule, with the services that share it. The last line names any further ones.
-fn group_headlines(group: &[&Entry], limit: usize) -> Vec<String> {
+fn group_headlines(report: &Report, group: &[&Entry], limit: usize) -> Vec<String> {
     let mut parts = partition(group, |first, entry| first.finding.message == entry.finding.message);
     let further = parts.split_off(parts.len().min(limit)).concat();
     let mut lines = Vec::new();
     for part in parts {
-        let line = if lines.is_empty() { part[0].headline() } else { format!("  and {}", part[0].message()) };
+        let line = if lines.is_empty() { report.headline(part[0]) } else { format!("  and {}", part[0].message()) };
         lines.push(match &services(&part)[1..] {
             [] => line,
             others => format!("{line} (also {})", some_of(others, MAX_LIST_CHARS)),
@@ -230,11 +226,12 @@ fn group_headlines(group: &[&Entry], limit: usize) -> Vec<String> {
 }
 
 /// `others` are all the reported findings.
-fn group_blocks(group: &[&Entry], others: &[&Entry], max_headlines: usize) -> Vec<Block> {
+fn group_blocks(report: &Report, group: &[&Entry], others: &[&Entry], max_headlines: usize) -> Vec<Block> {
     let same_cause: Vec<&Entry> =
         others.iter().copied().filter(|other| group.iter().any(|entry| entry.accounts_for(other))).collect();
-    let mut headlines = group_headlines(group, max_headlines);
-    headlines.extend(group_headlines(&same_cause, max_headlines).iter().map(|line| format!("  same cause: {line}")));
+    let mut headlines = group_headlines(report, group, max_headlines);
+    headlines
+        .extend(group_headlines(report, &same_cause, max_headlines).iter().map(|line| format!("  same cause: {line}")));
     headlines.insert(0, String::new());
     let mut blocks = vec![(Priority::Always, headlines)];
     for (index, part) in by_advice(group).iter().enumerate() {
@@ -272,6 +269,10 @@ fn fit(blocks: &[Block], max_lines: usize) -> Vec<String> {
 }
 
 impl Report<'_> {
+    pub(super) fn headline(&self, entry: &Entry) -> String {
+        format!("{}[{}]: {}", self.level(entry), entry.finding.id, entry.message())
+    }
+
     pub(super) fn columns(&self) -> usize {
         self.width.unwrap_or(DEFAULT_COLUMNS)
     }
@@ -358,7 +359,7 @@ impl Report<'_> {
 
     /// The wrapped findings and changes of the brief report.
     fn body_blocks(&self, groups: &[Vec<&Entry>], ranked: &[&Entry], max_headlines: usize) -> Vec<Block> {
-        let findings = groups.iter().flat_map(|group| group_blocks(group, ranked, max_headlines));
+        let findings = groups.iter().flat_map(|group| group_blocks(self, group, ranked, max_headlines));
         findings.chain(self.change_blocks()).map(|(priority, block)| (priority, self.wrapped(block))).collect()
     }
 
@@ -373,8 +374,8 @@ impl Report<'_> {
         for part in partition(&self.ranked(), Entry::has_cause_of) {
             let others =
                 part[1..].iter().map(|it| format!("  same cause: {} ({}:{})", it.finding.service, it.file, it.line));
-            text +=
-                &self.paragraphs([part[0].headline()].into_iter().chain(part[0].detail_lines(layout)).chain(others));
+            text += &self
+                .paragraphs([self.headline(part[0])].into_iter().chain(part[0].detail_lines(layout)).chain(others));
             text.push('\n');
         }
         text
@@ -396,13 +397,13 @@ impl Report<'_> {
         };
         section("Changes", self.changes.iter().flat_map(change).collect());
         let ignored =
-            self.ignored().into_iter().map(|(entry, it)| format!("{}. Reason: {}", entry.headline(), it.reason));
+            self.ignored().into_iter().map(|(entry, it)| format!("{}. Reason: {}", self.headline(entry), it.reason));
         section("Ignored", ignored.collect());
         for (title, cells) in self.tables() {
             section(&title, aligned(&cells).lines().map(String::from).collect());
         }
         section("Assumptions", self.merged_assumptions().iter().map(|assumption| format!("- {assumption}")).collect());
-        if !self.drill.untested.is_empty() {
+        if self.untested().next().is_some() {
             text += &(self.paragraphs(self.untested_notes()) + "\n");
         }
         text + &join(self.summary_lines(false))

@@ -7,7 +7,7 @@
 
 mod capabilities;
 pub(super) mod executable;
-mod logging;
+pub(super) mod logging;
 mod mount_points;
 pub(super) mod resources;
 mod runtime;

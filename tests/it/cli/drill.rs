@@ -95,7 +95,7 @@ fn each_weakness_is_found_and_its_suggested_fix_removes_it() {
         "healthcheck: { test: exit 0 }",
     );
     let reserve = |size| format!("resources: {{ reservations: {{ memory: {size} }} }}");
-    check("no-capacity", "node-loss", &[&reserve("5G")], 13, "lower", &reserve("3G"));
+    check("no-spare-capacity", "node-loss", &[&reserve("5G")], 13, "lower", &reserve("3G"));
     let pinned = "placement: { constraints: [node.hostname == w1] }";
     check("volume-left-behind", "drain", &["replicas: 1", "volumes: ['data:/data']"], 4, "node.hostname", pinned);
     check("single-point-of-failure", "node-loss", &["replicas: 1"], 6, "replicas to 2", "replicas: 2");
@@ -124,7 +124,7 @@ secrets: { key: { external: true } }
 ";
     let report = report(&prepare(&options(), &[("stack.yml", stack)]).unwrap(), "none");
     assert_eq!(report["findings"], json!([]));
-    for assumed in ["network edge", "secret key", "zone=a", "zone=b", "20 GiB", "bind mount", "aarch64"] {
+    for assumed in ["network edge", "secret key", "zone=a", "zone=b", "80 GiB", "bind mount", "aarch64"] {
         assert!(report["assumptions"].to_string().contains(assumed), "{assumed}: {report:#}");
     }
 }

@@ -7,7 +7,7 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use serde_json::Value;
 
-const WAITS: &str = "waits for node*";
+const WAITS: &str = "waits for node†";
 const NODE_LOSSES: [&str; 2] = ["node-loss-w1", "node-loss-w2"];
 
 fn case(name: &str) -> String {
@@ -150,7 +150,7 @@ fn an_assumed_cell_has_the_kind_of_outcome_that_declared_calls_give() {
             // A worker gets no requests, so the simulation cannot show its outage. It has its application's settings.
             let simulated = row(&declared, service.trim_end_matches("-worker"));
             for (cell, simulated) in row(&assumed, service).iter().zip(&simulated) {
-                if cell.ends_with('*') {
+                if cell.ends_with('†') {
                     assumed_cells += 1;
                     assert_eq!(kind(cell), kind(simulated), "{service}: {context}");
                 }

@@ -38,17 +38,20 @@ fn the_other_services_are_rehearsed_and_the_error_can_be_ignored() {
     let failed = report(&format!("{WEB}{BROKEN}"), "update");
     assert_eq!(ids(&failed), ["broken not-converged", "web update-downtime"]);
     let message = failed["findings"][0]["message"].as_str().unwrap();
-    assert!(failed["passed"] == false && message.contains("/etc/licence") && !message.contains("Zq7Lm2"), "{message}");
+    assert!(
+        failed["status"] == "failed" && message.contains("/etc/licence") && !message.contains("Zq7Lm2"),
+        "{message}"
+    );
 
     let ignored = report(&format!("{IGNORE}{WEB}{BROKEN}"), "update");
-    assert_eq!((ids(&ignored), &ignored["passed"]), (vec!["web update-downtime".into()], &true.into()));
+    assert_eq!((ids(&ignored), &ignored["status"]), (vec!["web update-downtime".into()], &"completed".into()));
     assert!(ignored["caveats"].to_string().contains("broken"), "{ignored:#}");
 }
 
 #[test]
 #[ignore = "slow"]
 fn an_ignore_cannot_pass_a_drill_that_tested_nothing() {
-    assert_eq!(report(&format!("{IGNORE}services:\n{BROKEN}"), "")["passed"], false);
+    assert_eq!(report(&format!("{IGNORE}services:\n{BROKEN}"), "")["status"], "failed");
 }
 
 #[test]
@@ -56,5 +59,9 @@ fn an_ignore_cannot_pass_a_drill_that_tested_nothing() {
 fn a_change_is_rehearsed_despite_a_service_that_fails_in_both_versions() {
     let old = format!("{IGNORE}{WEB}{BROKEN}");
     let report = run(&prepare(&[("old.yml", &old), ("stack.yml", &old.replace("nginx", "'nginx:1.27'"))]), "");
-    assert_eq!((&report["passed"], &report["changes"]["web"]), (&true.into(), &"restarted".into()), "{report:#}");
+    assert_eq!(
+        (&report["status"], &report["changes"]["web"]),
+        (&"completed".into(), &"restarted".into()),
+        "{report:#}"
+    );
 }

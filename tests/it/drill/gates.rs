@@ -79,11 +79,11 @@ fn a_caller_gets_the_outage_of_its_database_in_the_grid_and_nowhere_else() {
     let assumed = outline(&prepare(&[("stack.yml", &stack)]), &only, 1);
     let (api, db) = (row(&assumed, "api"), row(&assumed, "db"));
     assert_eq!(db[0], "waits for node");
-    assert_eq!(api, Vec::from_iter(db.iter().map(|cell| format!("{cell}*"))));
+    assert_eq!(api, Vec::from_iter(db.iter().map(|cell| format!("{cell}†"))));
     assert!(assumed["grid"]["notes"].to_string().contains("Assumed"), "{}", assumed["text"]);
 
     let alone = outline(&prepare(&[("stack.yml", &stack.replace("postgres://db:5432/shop", "none"))]), &only, 1);
-    assert!(row(&alone, "api").iter().all(|cell| !cell.contains('*')));
+    assert!(row(&alone, "api").iter().all(|cell| !cell.contains(['*', '†'])));
     assert_eq!(ids(&assumed["json"]), ids(&alone["json"]));
     assert_eq!(assumed["json"]["passed"], alone["json"]["passed"]);
     assert!(
@@ -102,7 +102,7 @@ fn shared_variables_are_no_finding() {
     let stack = case("shared-env.yml");
     let shared = outline(&prepare(&[("stack.yml", &stack)]), &["update"], 1);
     assert!(!ids(&shared["json"]).iter().any(|id| id.ends_with("misconfigured")), "{}", shared["text"]);
-    assert!(row(&shared, "api")[0].ends_with('*') && !row(&shared, "db")[0].ends_with('*'), "{}", shared["text"]);
+    assert!(row(&shared, "api")[0].ends_with('†') && !row(&shared, "db")[0].ends_with('†'), "{}", shared["text"]);
 
     // The second holder has no network with the cache, and may not read that variable.
     let second = "  site: { image: \"shop/site:1\", environment: *settings, networks: [rows] }\n  cache:";

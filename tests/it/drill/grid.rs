@@ -35,7 +35,7 @@ fn a_red_cell_has_a_finding_or_a_note() {
             let name = row[0].as_str().unwrap();
             let cells = row[1].as_array().unwrap();
             assert_eq!(cells.len(), 4);
-            if cells[3]["lines"][0] == "stays down" {
+            if cells[3]["lines"][0] == "until rolled back" {
                 assert!(
                     ids(&report).contains(&format!("{name} no-rollback")) || notes.contains(name),
                     "{name}: {notes}"
@@ -65,7 +65,7 @@ fn a_single_replica_is_never_green_when_a_node_is_lost() {
 
 #[test]
 #[ignore = "slow"]
-fn a_report_wraps_at_the_terminal_and_a_pass_admits_lost_data() {
+fn a_report_wraps_at_the_terminal_and_admits_lost_data() {
     let sandbox = cases("width");
     let arguments = Vec::from_iter("drill backup-sidecar.yml --managers 1 --workers 2 --seeds 1..1".split(' '));
     for width in [80, 100] {
@@ -86,7 +86,7 @@ fn a_standing_problem_displaces_neither_a_lasting_outage_nor_a_risk() {
         report.add(experiment, &experiment.run(1), "");
     }
     let text = report.to_brief_text();
-    assert!(compiled("(?m)^db +[^ ].*strand.* {2}stays down").is_match(&text), "{text}");
+    assert!(compiled("(?m)^db +[^ ].*strand.* {2}until rolled back").is_match(&text), "{text}");
 }
 
 #[test]
@@ -100,11 +100,12 @@ fn a_service_without_traffic_is_not_green() {
 
 #[test]
 #[ignore = "slow"]
-fn a_pass_admits_data_that_only_luck_has_spared() {
+fn a_drill_that_fails_on_nothing_admits_data_that_only_luck_has_spared() {
     let sandbox = cases("spared");
     sandbox.write("a.yml", "services: { db: { image: 'mongo:7', volumes: ['rows:/data/db'] } }\nvolumes: { rows: {} }");
     for only in ["node-loss", "update", "quorum"] {
-        let text = sandbox.ok(&format!("drill a.yml --managers 1 --workers 2 --only {only} --seeds 1..1"), "");
+        let text =
+            sandbox.ok(&format!("drill a.yml --managers 1 --workers 2 --only {only} --seeds 1..1 --fail-on none"), "");
         assert!(compiled("db .*data").is_match(&conclusion(&text)), "{text}");
     }
 }
@@ -121,13 +122,13 @@ fn a_cache_is_offered_a_rollback_and_a_store_is_not() {
 
 #[test]
 #[ignore = "slow"]
-fn a_pass_admits_two_writers() {
+fn a_drill_that_fails_on_nothing_admits_two_writers() {
     let sandbox = cases("writers");
     sandbox.write(
         "a.yml",
         "services: { db: { image: 'postgres:17', environment: [POSTGRES_PASSWORD=a], volumes: ['rows:/var/lib/postgresql/data'], deploy: { update_config: { order: start-first } } } }\nvolumes: { rows: {} }",
     );
-    let text = sandbox.ok("drill a.yml --managers 1 --workers 0 --only update --seeds 1..1", "");
+    let text = sandbox.ok("drill a.yml --managers 1 --workers 0 --only update --seeds 1..1 --fail-on none", "");
     assert!(compiled("db .*two writers").is_match(&conclusion(&text)), "{text}");
 }
 

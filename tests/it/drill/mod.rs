@@ -4,6 +4,7 @@ mod changes;
 mod conclusion;
 mod data;
 mod dependants;
+mod drivers;
 mod errors;
 mod facts;
 mod gates;
@@ -13,8 +14,10 @@ mod pins;
 mod records;
 mod releases;
 mod results;
+mod soundness;
 mod stand_ins;
 mod traffic;
+mod verdicts;
 
 use serde_json::Value;
 use swarmlab::internals::drill::{Drill, Options, Report};

@@ -77,7 +77,7 @@ fn every_report_has_the_results() {
     command.args("drill pinned.yml --managers 1 --workers 0 --seeds 1..1 --only broken --report a.html".split(' '));
     assert!(command.output().unwrap().status.success());
     for text in [sandbox.read("summary.md"), sandbox.read("a.html")] {
-        assert!(text.find("stays down").unwrap() > text.find("Passed").unwrap(), "{text}");
+        assert!(text.find("until rolled back").unwrap() > text.find("Passed").unwrap(), "{text}");
     }
 }
 
@@ -185,7 +185,8 @@ fn the_database_is_blamed_for_its_downtime() {
 fn a_patch_leaves_separate_copies_alone() {
     let sandbox = cases("split");
     for file in ["patch-merges-split.yml", "patch-restarts-split.yml"] {
-        let patch = sandbox.ok(&format!("drill {file} --managers 1 --workers 2 --seeds 1..1 --patch -"), "");
+        let patch =
+            sandbox.ok(&format!("drill {file} --managers 1 --workers 2 --seeds 1..1 --fail-on none --patch -"), "");
         assert!(!patch.contains("node.labels") && !patch.contains("condition: any"), "{patch}");
     }
 }
@@ -197,16 +198,15 @@ fn a_patch_passes_as_a_change_and_names_what_it_restarts() {
     let web = "services:\n  web:\n    image: nginx\n    ports: ['80:80']\n    deploy: { restart_policy: { condition: on-failure } }";
     sandbox.edit("unpinned.yml", "services:", web);
     sandbox.write("old.yml", &sandbox.read("unpinned.yml"));
-    sandbox.ok("drill unpinned.yml --workers 1 --seeds 1..1 --patch fixes.patch", "");
+    assert_eq!(sandbox.run("drill unpinned.yml --workers 1 --seeds 1..1 --patch fixes.patch", "").status, Some(1));
     git_apply(&sandbox, "fixes.patch");
     assert!(
         sandbox.read("fixes.patch").contains("restarts web.") && sandbox.read("unpinned.yml").contains("node.labels")
     );
-    let report: Value =
-        sandbox.ok("drill unpinned.yml --from old.yml --fail-on data,outage --json -", "").parse().unwrap();
+    let report: Value = sandbox.ok("drill unpinned.yml --from old.yml --json -", "").parse().unwrap();
     assert_eq!(report["changes"], json!({ "db": "not restarted", "web": "restarted" }));
     sandbox.edit("unpinned.yml", "node.labels.app-db-data == true", "node.hostname == w1");
-    assert_eq!(sandbox.run("drill unpinned.yml --from old.yml --fail-on data", "").status, Some(1));
+    assert_eq!(sandbox.run("drill unpinned.yml --from old.yml", "").status, Some(1));
 }
 
 #[test]

@@ -145,7 +145,7 @@ fn a_fix_that_causes_a_worse_finding_is_rejected() {
     let report = drill(&two_workers(), &[("stack.yml", stack)], "drain", true, |it| it.to_json());
     let found = finding(&report, "web", "single-point-of-failure");
     assert_eq!((&found["verified"], &found["yaml"]), (&false.into(), &Value::Null), "{found}");
-    assert!(found["rejected"][0]["reason"].as_str().unwrap().contains("no-capacity"), "{found}");
+    assert!(found["rejected"][0]["reason"].as_str().unwrap().contains("no-spare-capacity"), "{found}");
 }
 
 #[test]

@@ -14,7 +14,8 @@ fn the_gate_fails_on_the_chosen_impacts_and_the_report_folds_the_others() {
     let drill =
         |stack, flags: &str| sandbox.run(&format!("drill - --managers 1 --workers 0 --seeds 1..1 {flags}"), stack);
     for (stack, flags, status) in [
-        (LOSES_DATA, "-q", 0),
+        (LOSES_DATA, "-q", 1),
+        (LOSES_DATA, "--fail-on none", 0),
         (LOSES_DATA, "--fail-on data,outage", 1),
         (LOSES_DATA, "--fail-on outage", 0),
         (LOSES_DATA, "--fail-on loss", 2),
@@ -22,7 +23,7 @@ fn the_gate_fails_on_the_chosen_impacts_and_the_report_folds_the_others() {
     ] {
         assert_eq!(drill(stack, flags).status, Some(status), "{flags}");
     }
-    let (folded, shown) = (drill(SINGLE, "--fail-on data,outage"), drill(SINGLE, "--fail-on hardening"));
+    let (folded, shown) = (drill(SINGLE, ""), drill(SINGLE, "--fail-on hardening"));
     assert_eq!((folded.status, shown.status), (Some(0), Some(1)));
     let lines: Vec<&str> = folded.stdout.lines().filter(|line| line.contains("interrupts web")).collect();
     assert!(lines.len() == 1 && lines[0].contains("not rolled back"), "{}", folded.stdout);
@@ -61,7 +62,7 @@ fn several_stacks_share_each_report_and_other_yaml_is_skipped() {
     let results = sarif["runs"][0]["results"].as_array().unwrap();
     let hash = |result: &Value| result["partialFingerprints"]["primaryLocationLineHash"].to_string();
     assert_eq!(results.iter().map(hash).collect::<std::collections::BTreeSet<_>>().len(), results.len());
-    assert_eq!(results.iter().filter(|result| result["level"] == "error").count(), 2);
+    assert_eq!(results.iter().filter(|result| result["level"] == "error").count(), 3);
     assert!(
         files.iter().all(|(name, _)| sandbox.read("r.html").contains(name) && sandbox.read("r.xml").contains(name))
     );

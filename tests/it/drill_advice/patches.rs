@@ -8,7 +8,8 @@ use serde_json::Value;
 fn patch(sandbox: &Sandbox, files: &[(&str, &str)]) -> Value {
     files.iter().for_each(|(name, text)| sandbox.write(name, text));
     let names: Vec<&str> = files.iter().map(|(name, _)| *name).collect();
-    let report = sandbox.ok(&format!("drill {} {ONE_NODE} --patch fix.patch --json -", names.join(" ")), "");
+    let report =
+        sandbox.ok(&format!("drill {} {ONE_NODE} --fail-on none --patch fix.patch --json -", names.join(" ")), "");
     files.iter().for_each(|(name, text)| assert_eq!(sandbox.read(name), *text));
     git_apply(sandbox, "fix.patch");
     report.parse().unwrap()
@@ -118,7 +119,7 @@ fn a_patch_edits_the_file_that_decides_and_raises_the_version_of_all() {
     assert!(findings(&report).iter().all(|it| it["in_patch"] == true), "{report:#}");
 
     sandbox.ok(&format!("drill base.yml sub/second.yml {ONE_NODE} --strict --patch fix.patch"), "");
-    assert!(sandbox.read("fix.patch").is_empty() && !sandbox.0.join("fix.patch~").exists());
+    assert!(sandbox.read("fix.patch").is_empty() && sandbox.read("fix.patch~").contains("start-first"));
     assert_eq!(sandbox.run("drill base.yml --patch base.yml", "").status, Some(2));
 }
 
@@ -185,10 +186,10 @@ fn a_patched_stack_has_nothing_left_to_patch() {
         let sandbox = Sandbox::empty(name);
         sandbox.write("stack.yml", stack);
         let drill = "drill stack.yml --managers 1 --workers 1 --seeds 1..1 --patch fix.patch";
-        sandbox.ok(drill, "");
+        assert_eq!(sandbox.run(drill, "").status, Some(1));
         git_apply(&sandbox, "fix.patch");
         assert!(sandbox.read("stack.yml").contains("condition: any"));
-        sandbox.ok(&format!("{drill} --fail-on data,outage"), "");
+        sandbox.ok(drill, "");
         assert_eq!(sandbox.read("fix.patch"), "");
     }
 }

@@ -42,7 +42,7 @@ fn forty_services_add_only_their_rows_to_sixty_lines_with_the_most_harmful_findi
                 let position = |it: &Value| text.find(&format!("[{}]", it["id"].as_str().unwrap())).unwrap();
                 assert!(ranked.iter().map(position).is_sorted(), "{text}");
             }
-            assert_eq!(brief.matches("warning[").count(), ranked.len());
+            assert_eq!(brief.matches("error[").count(), ranked.len());
             let assumption = json["assumptions"][0].as_str().unwrap();
             assert!(!brief.contains(assumption) && report.to_text().contains(assumption));
         });
@@ -192,7 +192,7 @@ fn the_downtime_of_a_single_replica_is_listed_under_one_fix_and_stays_a_finding(
         let (brief, json) = (report.to_brief_text(), report.to_json());
         finding(&json, "web", "update-downtime");
         let lines: Vec<&str> = brief.lines().collect();
-        let cause = lines.iter().position(|line| line.starts_with("warning[single-point-of-failure]")).unwrap();
+        let cause = lines.iter().position(|line| line.starts_with("error[single-point-of-failure]")).unwrap();
         assert!(lines[cause + 1].contains("[update-downtime]"), "{brief}");
         assert_eq!((brief.matches("[update-downtime]").count(), brief.contains("start-first")), (1, false));
     });

@@ -66,7 +66,7 @@ fn what_the_drill_cannot_know_fails_nothing_and_is_named() {
     }
     assert_eq!(ids(&deployed(&nginx, lazy)), ["proxy not-serving"]);
     let text = cases("headline").ok("drill sound-traefik-alone.yml --only update --seeds 1..1 --strict", "");
-    assert!(text.lines().next().unwrap().contains("untested"), "{text}");
+    assert!(!text.lines().next().unwrap().contains("untested"), "{text}");
     assert!(text.lines().any(|line| line.starts_with("Not tested") && line.contains(": proxy")), "{text}");
 }
 
@@ -143,9 +143,14 @@ fn a_second_replica_fixes_nginx_in_front_of_an_application() {
 }
 
 #[test]
-fn traefik_on_a_worker_of_a_guessed_cluster_is_only_a_warning() {
-    let report = deployed(&case("sound-traefik.yml").replace("node.role == manager", "node.platform.os == linux"), "");
-    assert!(ids(&report) == ["proxy not-serving"] && report["passed"] == true, "{report:#}");
+fn traefik_that_may_run_on_a_worker_fails_and_a_guessed_cluster_says_how_to_do_without_workers() {
+    let sandbox = cases("traefik-on-worker");
+    sandbox.edit("sound-traefik.yml", "node.role == manager", "node.platform.os == linux");
+    let drill = |flags: &str| sandbox.run(&format!("drill sound-traefik.yml --only quorum --seeds 1..1 {flags}"), "");
+    let report: Value = drill("--managers 1 --json -").stdout.parse().unwrap();
+    assert!(ids(&report) == ["proxy not-serving"] && report["status"] == "failed", "{report:#}");
+    assert!(report["findings"][0]["fix"].to_string().contains("no workers"), "{report:#}");
+    assert_eq!(drill("--workers 0").status, Some(0));
 }
 
 #[test]

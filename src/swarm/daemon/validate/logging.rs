@@ -61,6 +61,16 @@ fn value<'a>(options: &'a Labels, key: &str) -> &'a str {
 
 /// The checks at creation.
 pub(super) fn verify(log: &LogConfig, node: &NodeDescription) -> Check {
+    verify_with(log, node.plugins.as_deref().unwrap_or_default())
+}
+
+/// The checks at creation and at the start, on an engine that has whichever plugin `log` names.
+pub(crate) fn verify_log_options(log: &LogConfig) -> Check {
+    verify_with(log, &[Plugin { kind: PluginKind::Log, name: driver_of(log).into() }])?;
+    initialize(log)
+}
+
+fn verify_with(log: &LogConfig, plugins: &[Plugin]) -> Check {
     let (driver, options) = (driver_of(log), &log.config);
     if driver == "none" {
         return Ok(());
@@ -81,7 +91,7 @@ pub(super) fn verify(log: &LogConfig, node: &NodeDescription) -> Check {
     })?;
     let Some((plain, prefix, prefixed)) = options_of(driver) else {
         let plugin = Plugin { kind: PluginKind::Log, name: driver.into() };
-        return reject_if(!plugin.is_met_by(node.plugins.as_deref().unwrap_or_default()), || {
+        return reject_if(!plugin.is_met_by(plugins), || {
             format!("error looking up logging plugin {driver}: plugin {} not found", quote(driver))
         });
     };

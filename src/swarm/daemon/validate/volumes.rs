@@ -35,10 +35,10 @@ pub(in crate::swarm::daemon) fn verify_new(
     if let Some(text) = name_error(name).filter(|_| !name.is_empty()) {
         return Err(ApiError::new(400, text));
     }
-    verify_local_options(options).map_err(|error| ApiError::new(400, format!("create {name}: {error}")))
+    verify_local_volume_options(options).map_err(|error| ApiError::new(400, format!("create {name}: {error}")))
 }
 
-fn verify_local_options(options: &Labels) -> Check {
+pub(crate) fn verify_local_volume_options(options: &Labels) -> Check {
     if let Some(key) = options.keys().find(|key| !matches!(key.as_str(), "type" | "o" | "device" | "size")) {
         return Err(format!("invalid option: {}", quote(key)));
     }

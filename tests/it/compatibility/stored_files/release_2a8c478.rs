@@ -143,7 +143,7 @@ fn drills_keep_their_findings_and_keys() {
         ("not-http", "drill/not-http.yml --only drain"),
     ] {
         let mut actual: Value =
-            sandbox.run(&format!("drill {arguments} --seeds 1..1 --json -"), "").stdout.parse().unwrap();
+            sandbox.run(&format!("drill {arguments} --seeds 1..1 --fail-on none --json -"), "").stdout.parse().unwrap();
         let expected: Value = sandbox.read(&format!("expected/drill-{name}.json")).parse().unwrap();
         // These are prose.
         for key in ["assumptions", "caveats"] {

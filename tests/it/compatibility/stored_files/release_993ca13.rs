@@ -102,8 +102,10 @@ fn a_shrunk_scenario_fails_the_same_check() {
 #[ignore = "slow"]
 fn a_drill_keeps_its_findings_and_its_scenario_passes() {
     let sandbox = fixtures("drill");
-    let result =
-        sandbox.run("drill drill/stack.yml --seeds 1..2 --max-outage 5s --json drill.json --junit drill.xml", "");
+    let result = sandbox.run(
+        "drill drill/stack.yml --seeds 1..2 --max-outage 5s --fail-on none --json drill.json --junit drill.xml",
+        "",
+    );
     assert_eq!(result.status, Some(1), "{}", result.stderr);
     // Later releases have more experiments, and so more runs.
     let stable = ["stack", "passed", "nodes", "id", "level", "service", "line", "key"];

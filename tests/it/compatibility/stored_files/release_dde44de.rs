@@ -74,7 +74,7 @@ fn shards_merge_into_the_same_values() {
 #[ignore = "slow"]
 fn a_drill_keeps_its_findings_ignores_and_patch() {
     let sandbox = fixtures("drill");
-    let reports = "--json drill.json --junit drill.xml --sarif drill.sarif --patch drill.patch";
+    let reports = "--fail-on none --json drill.json --junit drill.xml --sarif drill.sarif --patch drill.patch";
     let result = sandbox
         .run(&format!("drill drill/stack.yml --seeds 1..2 --max-outage 5s --max-failed-requests 10 {reports}"), "");
     assert_eq!(result.status, Some(1), "{}", result.stderr);
@@ -84,6 +84,16 @@ fn a_drill_keeps_its_findings_ignores_and_patch() {
     corrected["revealed_by_patch"] = serde_json::json!([{"id": "rollback-downtime", "service": "web"}]);
     sandbox.write("expected/drill.json", &corrected.to_string());
     assert_report(&sandbox, "drill.json", &|key| stable.contains(&key));
+    // A rule about data or an outage is now an error by default.
+    let mut log: Value = sandbox.read("expected/drill.sarif").parse().unwrap();
+    let current: Value = sandbox.read("drill.sarif").parse().unwrap();
+    let rules = "/runs/0/tool/driver/rules";
+    for (index, rule) in log.pointer_mut(rules).unwrap().as_array_mut().unwrap().iter_mut().enumerate() {
+        if current.pointer(rules).unwrap()[index]["properties"]["impact"] != "hardening" {
+            rule["defaultConfiguration"]["level"] = "error".into();
+        }
+    }
+    sandbox.write("expected/drill.sarif", &log.to_string());
     assert_report(&sandbox, "drill.sarif", &|key| stable.contains(&key));
     assert_test_cases(&sandbox, "drill.xml");
 
