@@ -187,6 +187,7 @@ impl Baseline {
     /// leaves a proxy without any route while the backend stays.
     pub fn compare_routes(&mut self, before: &Self) {
         self.keep_own_pages(before);
+        self.add_old_statuses(before);
         let checks: Vec<&RouteCheck> = self.profiles.iter().flat_map(|profile| &profile.checks).collect();
         for old in before.profiles.iter().flat_map(|profile| &profile.checks) {
             if old.is_internal || old.verdict != Verdict::Served {
@@ -205,6 +206,19 @@ impl Baseline {
                 && !self.failed.contains_key(&old.service)
             {
                 self.untested.insert(Untested::route(Reason::Removed, old));
+            }
+        }
+    }
+
+    /// The traffic of a change meets both versions of a route.
+    fn add_old_statuses(&mut self, before: &Self) {
+        let old_checks = || before.profiles.iter().flat_map(|profile| &profile.checks);
+        for check in self.profiles.iter_mut().flat_map(|profile| &mut profile.checks) {
+            let same_route = old_checks().filter(|old| old.traffic.is_some() && old.has_clients_of(check));
+            let statuses = Vec::from_iter(same_route.flat_map(|old| &old.expectations));
+            check.expectations.extend(statuses);
+            if check.has_mixed_statuses() {
+                self.untested.insert(Untested::route(Reason::MixedStatuses, check));
             }
         }
     }

@@ -385,8 +385,9 @@ impl<'a> Setup<'a> {
             if index == 1 && profile.tasks > 1 {
                 loads.push((format!("rotation-{}", service.name), ROTATING_REQUESTS_PER_SECOND));
             }
+            let expect = stream.expect.map(|status| format!(" expect={status}")).unwrap_or_default();
             for (name, rate) in loads {
-                steps.push(self.step(name, at, format!("load http://{target} rate={rate}/s for={}", end - at)));
+                steps.push(self.step(name, at, format!("load http://{target} rate={rate}/s for={}{expect}", end - at)));
             }
         }
         steps

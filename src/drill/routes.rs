@@ -12,9 +12,11 @@ use crate::observe::serving::{External, Failure, RouteResult, RouteStatus, Surve
 use crate::session::Session;
 use crate::swarm::daemon::Container;
 use crate::swarm::proxy::Proxy;
+use crate::swarm::requests::criterion::FIRST_ERROR_STATUS;
 use crate::swarm::requests::programs::Url;
 use crate::swarm::world::swarms::Swarm;
 use crate::swarm::world::{Obstacle, World};
+use std::collections::BTreeSet;
 
 /// How often Traefik asks for the tasks of its backends.
 pub(super) const PROXY_DISCOVERY: Duration = Duration::from_secs(15);
@@ -64,6 +66,8 @@ pub(super) struct RouteCheck {
     pub backends: Vec<String>,
     /// How to send it traffic, if the results would mean anything.
     pub traffic: Option<Route>,
+    /// The `expect=` that each of its answers needs, which is `None` for a status that a load accepts anyway.
+    pub expectations: BTreeSet<Option<u16>>,
     pub is_refused: bool,
     /// The proxy answers by itself, as with a redirect.
     pub is_bypassed: bool,
@@ -73,6 +77,11 @@ pub(super) struct RouteCheck {
 impl RouteCheck {
     pub fn fails(&self) -> bool {
         matches!(self.verdict, Verdict::Failed { .. })
+    }
+
+    /// Whether no single `expect=` accepts all its answers, so that a load would count some as failures.
+    pub fn has_mixed_statuses(&self) -> bool {
+        self.expectations.len() > 1
     }
 
     pub fn reaches_backend(&self) -> bool {
@@ -164,7 +173,8 @@ fn check(world: &World, stack: &[Service], services: &[&Service]) -> Vec<RouteCh
         for route in &routes {
             let named: Vec<_> = route.target.backends.iter().flat_map(|name| survey.services_named(name)).collect();
             let backends = stack.iter().filter(|own| named.iter().any(|it| **it.name() == *own.spec.name)).collect();
-            checks.push(Case { world, swarm, stack, service, backends, route }.check());
+            let statuses = survey.statuses_of_load(route);
+            checks.push(Case { world, swarm, stack, service, backends, route }.check(&statuses));
         }
     }
     checks
@@ -180,7 +190,7 @@ struct Case<'a> {
 }
 
 impl Case<'_> {
-    fn check(&self) -> RouteCheck {
+    fn check(&self, statuses: &BTreeSet<u16>) -> RouteCheck {
         let RouteStatus { published, target, replies, .. } = self.route;
         let verdict = self.verdict();
         let mut label = format!("port {}", published.unwrap_or(target.port));
@@ -197,6 +207,7 @@ impl Case<'_> {
             is_internal: published.is_none(),
             backends: self.backends.iter().map(|backend| backend.name.clone()).collect(),
             traffic: if is_meaningful { self.traffic() } else { None },
+            expectations: statuses.iter().map(|status| (*status >= FIRST_ERROR_STATUS).then_some(*status)).collect(),
             is_refused: replies.failed.iter().any(|it| matches!(it.obstacle, Some(Obstacle::Refused(_)))),
             is_bypassed: self.route.is_bypassed(),
             verdict,

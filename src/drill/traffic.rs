@@ -10,6 +10,8 @@ pub(super) struct Stream {
     /// The step of the scenario that sends them.
     pub step: String,
     pub route: Route,
+    /// The error with which the route answers without any fault. The drill only guesses the path, so that is no failure.
+    pub expect: Option<u16>,
     pub backends: Vec<String>,
 }
 
@@ -20,7 +22,7 @@ impl Service {
         self.streams.clear();
         let mut reached = BTreeSet::new();
         for check in ranked {
-            let Some(route) = check.traffic.clone() else { continue };
+            let Some(route) = check.traffic.clone().filter(|_| !check.has_mixed_statuses()) else { continue };
             let backends = if check.is_bypassed { Vec::new() } else { check.backends.clone() };
             let mut step = format!("traffic-{}", self.name);
             if !self.streams.is_empty() {
@@ -28,7 +30,8 @@ impl Service {
                 step += &format!("-to-{backend}");
             }
             reached.extend(backends.iter().cloned());
-            self.streams.push(Stream { step, route, backends });
+            let expect = check.expectations.first().copied().flatten();
+            self.streams.push(Stream { step, route, expect, backends });
         }
     }
 }

@@ -14,6 +14,7 @@ pub(super) enum Reason {
     Rule,
     Tls,
     Spelling,
+    MixedStatuses,
     UnknownValue,
     Unpublished,
     Removed,
@@ -37,7 +38,7 @@ impl Reason {
                 "Use the official nginx or Traefik image, with its settings in a config or in a relative bind mount whose source exists. For \
                  another proxy or Traefik's file provider, list the backends in the image key `calls` of `swarmlab drill --cluster`."
             }
-            Self::Rule | Self::Tls | Self::Spelling | Self::Unpublished => {
+            Self::Rule | Self::Tls | Self::Spelling | Self::MixedStatuses | Self::Unpublished => {
                 "Deploy the stack in a lab, and try the route with `curl`."
             }
             Self::DockerProvider => {
@@ -61,6 +62,7 @@ impl Reason {
             }
             Self::Tls => "the proxy uses HTTPS to its backend, which is only assumed to support that",
             Self::Spelling => "a host or a path with special characters gets no requests during disruptions",
+            Self::MixedStatuses => "the status of its answers differs between tasks or versions",
             Self::Rule => "the rule needs more than a host and a path",
             Self::UnknownValue => "the route depends on a variable that is unset or confidential",
             Self::Unpublished => "the proxy publishes no port",
@@ -109,6 +111,9 @@ pub(super) fn of_deployment(
         }
         if matches!(check.verdict, Verdict::Served) && !check.is_internal && check.traffic.is_none() {
             untested.insert(Untested::route(Reason::Spelling, check));
+        }
+        if check.has_mixed_statuses() {
+            untested.insert(Untested::route(Reason::MixedStatuses, check));
         }
     }
     for service in profiles.iter().map(|profile| &profile.service) {

@@ -139,6 +139,7 @@ pub(crate) struct RouteStatus {
     pub(crate) replies: Replies,
     external: Option<External>,
     misdirection: Option<Misdirection>,
+    probes: Vec<Probe>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -263,11 +264,20 @@ impl<'a> Survey<'a> {
         self.send(self.loads(service, self.containers(service)), None)
     }
 
+    /// The statuses that a load would get on a route, at `/` if it is not published. They can differ from those of the
+    /// route's own probes, because the path of a load also reaches the files of a backend.
+    pub(crate) fn statuses_of_load(&mut self, route: &RouteStatus) -> BTreeSet<u16> {
+        let target = if route.published.is_some() { route.target.clone() } else { Target::root(route.target.port) };
+        let details = target.request(Criterion::NoError);
+        let probes = route.probes.iter().map(|probe| Probe { details: details.clone(), ..probe.clone() });
+        probes.filter_map(|probe| self.prober.send(&probe).status).collect()
+    }
+
     fn route(&mut self, service: &Service, published: Option<u16>, target: Target, probes: Vec<Probe>) -> RouteStatus {
         let example = probes.first().cloned();
-        let replies = self.send(probes, Some(&target));
+        let replies = self.send(probes.clone(), Some(&target));
         let misdirection = example.and_then(|probe| self.misdirection(service, &target, &replies, probe));
-        RouteStatus { published, external: self.external(service, &replies), misdirection, target, replies }
+        RouteStatus { published, external: self.external(service, &replies), misdirection, target, replies, probes }
     }
 
     fn send(&mut self, probes: Vec<Probe>, target: Option<&Target>) -> Replies {

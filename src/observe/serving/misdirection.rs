@@ -89,6 +89,7 @@ impl Survey<'_> {
             if target.backends.iter().any(|backend| !reachable.contains(backend)) {
                 let misdirection = Some(Misdirection::Unpublished(unpublished));
                 routes.push(RouteStatus {
+                    probes: Vec::new(),
                     published: Some(unpublished),
                     target,
                     replies: Replies::default(),

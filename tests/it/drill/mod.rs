@@ -16,6 +16,7 @@ mod releases;
 mod results;
 mod soundness;
 mod stand_ins;
+mod statuses;
 mod traffic;
 mod verdicts;
 
