@@ -94,5 +94,5 @@ fn drill_ten_services() {
 /// Stacks with weaknesses, so the time includes the verification of fixes.
 #[divan::bench(args = [10, 40], sample_count = 3, sample_size = 1)]
 fn drill_with_fixes(services: usize) {
-    swarmlab(&format!("drill benches/cases/drill-{services}.yml --jobs 2"));
+    swarmlab(&format!("drill benches/cases/drill-{services}.yml --jobs 2 --fail-on none"));
 }

@@ -128,17 +128,17 @@ pub(super) fn of_stack(drill: &Drill) -> Vec<Finding> {
 }
 
 /// A limit on the restarts of a long-running service, which no experiment reaches because each needs only one.
-///
-/// With another condition than `any`, the service may be meant to exit, and otherwise a reboot shows the same finding.
 pub(super) fn restart_limit(service: &Service) -> Option<Finding> {
-    let policy = service.restart_policy();
-    let attempts = policy.max_attempts.filter(|_| service.runs_out_of_restarts())?;
+    if !service.runs_out_of_restarts() || service.may_be_one_shot() {
+        return None;
+    }
+    let attempts = service.restart_policy().max_attempts?;
     let message = format!(
         "loses a task for good once Swarm has restarted it {}: without a window, max_attempts counts every crash and \
          reboot since the service was last changed",
         if attempts == 1 { "once".to_owned() } else { format!("{attempts} times") }
     );
-    matches!(policy.condition.as_str(), "" | "any").then(|| Finding::new("not-restarted", service, message))
+    Some(Finding::new("not-restarted", service, message))
 }
 
 /// The findings of one run.

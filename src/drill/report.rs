@@ -271,6 +271,11 @@ impl<'a> Report<'a> {
                 return self.entries.insert(index, entry);
             }
         };
+        // A task that the first disruption loses for good matters more than a limit that only later ones would reach.
+        if finding.id == "not-restarted" && entry.evidence.is_none() {
+            (entry.finding, entry.evidence) = (finding, evidence);
+            return entry.advise(self.drill);
+        }
         let (Some(old), Some(new)) = (&mut entry.evidence, evidence) else { return };
         let kind = new.first.1;
         let is_new_kind = !old.kinds.contains(&kind);

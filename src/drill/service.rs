@@ -173,6 +173,16 @@ impl Service {
         policy.max_attempts > Some(0) && policy.window.unwrap_or(0) == 0
     }
 
+    /// Whether its tasks may be meant to exit, although they keep running in the simulation.
+    pub fn may_be_one_shot(&self) -> bool {
+        let is_server = self.has_clients() || self.has_health_check() || self.role.exclusive;
+        match self.restart_policy().condition.as_str() {
+            "none" => true,
+            "on-failure" => !is_server,
+            _ => false,
+        }
+    }
+
     /// The most tasks that one node can run, if its settings limit that.
     pub fn tasks_per_node(&self) -> Option<usize> {
         let limit = if self.has_host_port() { 1 } else { self.placement().max_replicas as usize };

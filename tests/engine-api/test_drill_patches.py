@@ -65,7 +65,8 @@ class Patches(unittest.TestCase):
 
     def drill(self, names, *flags):
         cluster = ["--managers", "1", "--workers", "2", "--seeds", "1..1"]
-        return json.loads(self.execute(SWARMLAB, "drill", *names, *cluster, "--json", "-", *flags))["findings"]
+        report = self.execute(SWARMLAB, "drill", *names, *cluster, "--fail-on", "none", "--json", "-", *flags)
+        return json.loads(report)["findings"]
 
     def patch(self, files):
         """Returns each service as the real client reads it after the patch."""

@@ -14,6 +14,7 @@ pub(crate) enum Impact {
 }
 
 impl Impact {
+    #[cfg(feature = "native")]
     pub(crate) const ALL: [Self; 3] = [Data, Outage, Hardening];
     /// Those that fail a drill unless the user chooses others.
     pub(crate) const HARMFUL: [Self; 2] = [Data, Outage];

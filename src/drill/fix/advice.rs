@@ -217,7 +217,7 @@ impl Advisor<'_> {
             });
             fix.manual = self.risk_of_second_copy(sets(REPLICAS, json!(2))).map(String::from).or(fix.manual);
         }
-        if sets(CONDITION, json!("any")) && self.may_be_one_shot() {
+        if sets(CONDITION, json!("any")) && self.service.may_be_one_shot() {
             fix.manual = Some("the drill cannot tell whether the service is meant to exit".into());
         }
         (!settings.is_empty()).then_some(fix)
@@ -254,12 +254,6 @@ impl Advisor<'_> {
         let texts = [self.service.name.as_str()].into_iter().chain(image).chain(arguments);
         let mut own = texts.flat_map(|text| text.split(|c: char| !c.is_ascii_alphabetic()));
         own.any(|word| words.split(' ').any(|known| known.eq_ignore_ascii_case(word)))
-    }
-
-    fn may_be_one_shot(&self) -> bool {
-        let service = self.service;
-        let is_server = service.has_clients() || service.has_health_check() || service.role.exclusive;
-        service.restart_policy().condition == "none" || !is_server
     }
 
     fn may_run_twice(&self) -> bool {

@@ -122,7 +122,7 @@ impl Report<'_> {
             && self.results.suffering(Effect::DataLost).next().is_none()
             && !is_remounted
             && services.flat_map(|it| &it.data).all(|it| it.key.starts_with('/'));
-        if is_on_host_paths { ", unless it is on a network mount" } else { "" }
+        if is_on_host_paths { ", unless the data is on a network mount" } else { "" }
     }
 
     /// The data that only the choice of experiments or the placement has spared.

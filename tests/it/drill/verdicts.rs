@@ -106,7 +106,7 @@ fn each_mark_in_the_grid_has_one_footnote() {
     let sandbox = cases("marks");
     sandbox.copy_in(&root().join("examples/library"), ".");
     sandbox.edit("stack.yml", "replicas: 2", "replicas: 1");
-    let text = sandbox.ok("drill stack.yml --seeds 1..1 --only drain,broken-update", "");
+    let text = sandbox.ok("drill stack.yml --seeds 1..1 --only drain,update", "");
     let (_, grid) = text.split_once("WORST CASE").unwrap();
     for mark in ['*', '†'] {
         assert_eq!(grid.lines().filter(|line| line.starts_with(mark)).count(), 1, "{text}");
@@ -128,6 +128,18 @@ fn a_limit_on_restarts_needs_a_window_and_the_patch_adds_one() {
         let reboots = "stop m1; wait 30s; boot m1; wait 5m\n".repeat(5);
         let script = format!("put a.yml as a.yml\ndocker stack deploy -c a.yml a; wait 1m\n{reboots}docker service ls");
         assert!(sandbox.ok("shell --managers 1 --workers 0", &script).contains("1/1"));
+    }
+}
+
+#[test]
+fn a_server_that_survives_one_reboot_under_on_failure_still_needs_a_window() {
+    let sandbox = cases("on-failure");
+    let api = "image: 'python:3', command: python -m http.server 80, ports: ['80:80']";
+    for (window, expected) in [("", 1), (", window: 2m", 0)] {
+        let policy = format!("restart_policy: {{ condition: on-failure, max_attempts: 3{window} }}");
+        sandbox.write("a.yml", &format!("services: {{ api: {{ {api}, deploy: {{ {policy} }} }} }}"));
+        let (status, report) = drill(&sandbox, &format!("a.yml {ONE_HOST} --only host-reboot"));
+        assert_eq!(status, expected, "{report:#}");
     }
 }
 

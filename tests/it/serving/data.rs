@@ -174,7 +174,7 @@ fn deploying_a_patch_keeps_the_original_database() {
         let original = case.identity().expect(&case.transcript);
         let sandbox = Sandbox::empty(&format!("data-patch-{seed}"));
         std::fs::write(sandbox.0.join("stack.yml"), &case.yaml).unwrap();
-        sandbox.ok("drill stack.yml --managers 1 --workers 2 --seeds 1..1 --patch fixes.patch", "");
+        sandbox.ok("drill stack.yml --managers 1 --workers 2 --seeds 1..1 --fail-on none --patch fixes.patch", "");
         let patch = std::fs::read_to_string(sandbox.0.join("fixes.patch")).unwrap_or_default();
         if !patch.contains("+++") {
             continue;
