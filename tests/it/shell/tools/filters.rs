@@ -113,7 +113,7 @@ proptest::proptest! {
     #[test]
     fn no_filter_panics(which in 0..FILTERS.len(), args in proptest::collection::vec("[^\\x00\n]{0,12}", 0..4), stdin in "(?s).{0,60}") {
         let args: Vec<String> = args.iter().map(|arg| shell_word(arg)).collect();
-        let (_, status) = sh(&format!("{} {}", FILTERS[which], args.join(" ")), &stdin);
+        let (_, status) = sh(&format!("cat | {} {}", FILTERS[which], args.join(" ")), &stdin);
         proptest::prop_assert!((0..256).contains(&status));
     }
 }
