@@ -326,7 +326,7 @@ fn is_stdout(path: &Path) -> bool {
 /// Prints the charts, writes the JSON, CSV and HTML `outputs`, and returns the exit status.
 fn publish(comparison: &Comparison, outputs: [&Option<PathBuf>; 3], quiet: bool) -> u8 {
     let stdout_is_taken = outputs.into_iter().flatten().any(|path| is_stdout(path));
-    github::annotate(&|| report::github_annotations(comparison), stdout_is_taken);
+    github::annotate(&|checkout| report::github_annotations(comparison, checkout), stdout_is_taken);
     if quiet || stdout_is_taken {
         comparison.notes.iter().chain(&report::caveats(comparison)).for_each(|caveat| errln!("{caveat}"));
         err!("{}", report::warnings_text(comparison).trim_start());

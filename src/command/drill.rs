@@ -5,11 +5,12 @@ mod inputs;
 mod patch;
 
 use super::github;
-use super::output::{self, shell_word};
+use super::output::{self, portable, shell_word};
 use super::results::{check_outputs, is_stdout, write_output};
 use super::workers::{INTERRUPTED, Next, Workers};
 use crate::args::{DrillArgs, PlayArgs};
 use crate::drill::{Bundle, Drill, Experiment, Listing, Measurement, Options, Report, locate_error};
+use crate::report::ci::Checkout;
 use crate::session::folder::confidential::looks_confidential;
 use crate::session::folder::split;
 use inputs::Inputs;
@@ -21,23 +22,8 @@ const MAX_RUNS: usize = 1_000_000;
 /// With these, a proxy's configuration may hold a token or a password hash.
 const CREDENTIAL_WORDS: [&str; 4] = ["api-key", "authorization", "basicauth", "bearer "];
 
-/// The working directory, and the folder to which code review tools want paths to be relative.
-struct Folders {
-    directory: String,
-    root: String,
-}
-
-impl Folders {
-    fn find() -> Result<Self, String> {
-        let directory =
-            std::env::current_dir().map_err(|error| format!("cannot find the working directory: {error}"))?;
-        let directory = portable(&directory.display().to_string());
-        Ok(Self { root: github::workspace().map_or_else(|| directory.clone(), |path| portable(&path)), directory })
-    }
-}
-
 pub fn drill(args: &DrillArgs) -> u8 {
-    let (folders, inputs) = match Folders::find().and_then(|folders| Ok((folders, Inputs::new(args)?))) {
+    let (checkout, inputs) = match github::checkout().and_then(|checkout| Ok((checkout, Inputs::new(args)?))) {
         Ok(found) => found,
         Err(problem) => {
             errln!("{problem}");
@@ -45,10 +31,10 @@ pub fn drill(args: &DrillArgs) -> u8 {
         }
     };
     if args.each {
-        return each::drill(args, &folders, &inputs);
+        return each::drill(args, &checkout, &inputs);
     }
-    try_drill(args, &folders, &inputs).unwrap_or_else(|problem| {
-        let mut bundle = Bundle::new(&folders.directory, &folders.root);
+    try_drill(args, &checkout, &inputs).unwrap_or_else(|problem| {
+        let mut bundle = Bundle::new(&checkout);
         report_invalid(args, &inputs, &problem, &mut bundle);
         let files = args.files.iter().chain(&args.from).chain(&args.cluster).map(PathBuf::from);
         if check_outputs(&[&args.sarif], &files.chain(inputs.paths()).collect::<Vec<_>>()) {
@@ -68,7 +54,7 @@ fn report_invalid(args: &DrillArgs, inputs: &Inputs, problem: &str, bundle: &mut
     };
     let (file, line, message) = args.files.iter().find_map(locate).unwrap_or((portable(&args.files[0]), 1, problem));
     let annotation = bundle.add_invalid(&file, line, message.trim_end());
-    github::annotate(&|| annotation.clone(), takes_stdout(args));
+    github::annotate(&|_| annotation.clone(), takes_stdout(args));
 }
 
 fn outputs(args: &DrillArgs) -> [&Option<PathBuf>; 5] {
@@ -79,8 +65,8 @@ fn takes_stdout(args: &DrillArgs) -> bool {
     outputs(args).into_iter().flatten().any(|path| is_stdout(path))
 }
 
-fn try_drill(args: &DrillArgs, folders: &Folders, inputs: &Inputs) -> Result<u8, String> {
-    let options = options(args, folders);
+fn try_drill(args: &DrillArgs, checkout: &Checkout, inputs: &Inputs) -> Result<u8, String> {
+    let options = options(args, checkout);
     let mut drill = Drill::prepare(&options, &|path| inputs.read(path))?;
     if let Some(name) = &args.play {
         return play(&drill, name, args.seed);
@@ -93,12 +79,12 @@ fn try_drill(args: &DrillArgs, folders: &Folders, inputs: &Inputs) -> Result<u8,
         export(&drill, folder, &inputs.paths())?;
     }
     let Some(report) = rehearse(&drill, args, &options, inputs)? else { return Ok(INTERRUPTED) };
-    print(&report, args, folders);
+    print(&report, args);
     let base = Base::new(args);
     let written = write_output(&args.json, &|| format!("{}\n", report.to_json()))
         & write_output(&args.junit, &|| report.to_junit())
         & write_output(&args.report, &|| report.to_html())
-        & write_output(&args.sarif, &|| format!("{}\n", report.to_sarif(&folders.directory, &folders.root)))
+        & write_output(&args.sarif, &|| format!("{}\n", report.to_sarif(checkout)))
         & base.write(args, &report.to_patch(&|file| base.name(file)), !report.patch_prerequisites().is_empty());
     Ok(if written { u8::from(report.failed()) } else { 2 })
 }
@@ -138,7 +124,7 @@ fn rehearse<'a>(
     report.map(Some)
 }
 
-fn print(report: &Report, args: &DrillArgs, folders: &Folders) {
+fn print(report: &Report, args: &DrillArgs) {
     match (takes_stdout(args), args.quiet, args.verbose) {
         (true, ..) => {}
         (_, true, _) => out!("{}", report.to_quiet_text()),
@@ -146,20 +132,16 @@ fn print(report: &Report, args: &DrillArgs, folders: &Folders) {
         _ => out!("{}", report.to_brief_text()),
     }
     github::summarise(&|| report.to_markdown());
-    github::annotate(&|| report.to_github_annotations(&folders.directory, &folders.root), takes_stdout(args));
+    github::annotate(&|checkout| report.to_github_annotations(checkout), takes_stdout(args));
 }
 
-fn portable(path: &str) -> String {
-    path.replace(std::path::MAIN_SEPARATOR, "/")
-}
-
-fn options(args: &DrillArgs, folders: &Folders) -> Options {
+fn options(args: &DrillArgs, checkout: &Checkout) -> Options {
     let variables = std::env::vars_os().map(|(name, value)| (name.display().to_string(), value.display().to_string()));
     Options {
         name: args.name.clone().unwrap_or_else(|| "app".into()),
         files: args.files.iter().map(|path| portable(path)).collect(),
         from: args.from.iter().map(|path| portable(path)).collect(),
-        directory: folders.directory.clone(),
+        directory: checkout.directory.clone(),
         variables: variables.collect(),
         managers: args.managers,
         workers: args.workers,

@@ -3,6 +3,8 @@
 //! It accepts `::` at the start of a line, after any spaces, and `##[` anywhere. See `TryParseV2` and `TryParse` in
 //! `src/Runner.Common/ActionCommand.cs` of <https://github.com/actions/runner>.
 
+use super::output::portable;
+use crate::report::ci::Checkout;
 use crate::scenario::sweep::digest;
 use std::borrow::Cow;
 use std::io::Write as _;
@@ -11,18 +13,26 @@ pub fn is_active() -> bool {
     std::env::var_os("GITHUB_ACTIONS").is_some_and(|value| value == "true")
 }
 
-/// The folder of the checked-out repository, when running in GitHub Actions.
-pub fn workspace() -> Option<String> {
-    let path = std::env::var_os("GITHUB_WORKSPACE")?.into_string().ok()?;
-    (is_active() && !path.is_empty()).then_some(path)
+/// The working directory, and the folder of the checked-out repository when running in GitHub Actions.
+pub fn checkout() -> Result<Checkout, String> {
+    let directory = std::env::current_dir().map_err(|error| format!("cannot find the working directory: {error}"))?;
+    let directory = portable(&directory.display().to_string());
+    let workspace = std::env::var_os("GITHUB_WORKSPACE").filter(|path| is_active() && !path.is_empty());
+    Ok(Checkout {
+        root: workspace.map_or_else(|| directory.clone(), |path| portable(&path.to_string_lossy())),
+        directory,
+    })
 }
 
 /// Prints our own workflow commands, if there is a runner to read them.
-pub fn annotate(commands: &dyn Fn() -> String, on_stderr: bool) {
-    match (is_active(), on_stderr) {
-        (false, _) => {}
-        (true, false) => super::stdout::write(commands().as_bytes()),
-        (true, true) => drop(std::io::stderr().write_all(commands().as_bytes())),
+pub fn annotate(commands: &dyn Fn(&Checkout) -> String, on_stderr: bool) {
+    if !is_active() {
+        return;
+    }
+    match checkout() {
+        Ok(checkout) if on_stderr => drop(std::io::stderr().write_all(commands(&checkout).as_bytes())),
+        Ok(checkout) => super::stdout::write(commands(&checkout).as_bytes()),
+        Err(problem) => errln!("warning: there are no annotations: {problem}"),
     }
 }
 

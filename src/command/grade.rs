@@ -103,10 +103,7 @@ fn write_gradebook(
 ) -> Result<Option<PathBuf>, String> {
     let export = column.fill(course, attempts, args.lesson.as_deref(), args.score.unwrap_or_default());
     let export = export.map_err(|problem| problem.render(locale(args)))?;
-    let exists = path.is_file() && !is_stream(path);
-    let differs = exists && !crate::real_files::read(path, MAX_ROSTER_BYTES).is_ok_and(|old| old == export.bytes);
-    let backup = differs.then(|| output::back_up(path)).transpose()?;
-    write_atomically(path, &export.bytes, Access::Default).map_err(output::write_error)?;
+    let backup = write_table(path, &export.bytes)?;
     export.notes.iter().for_each(|note| errln!("{}: {}", path.display(), note.render(locale(args))));
     Ok(backup)
 }
@@ -130,6 +127,15 @@ fn course_files(args: &GradeArgs, lesson: &str) -> (String, Sources) {
     }
 }
 
+/// Returns the backup of a table that differs, because an instructor may have edited it in a spreadsheet.
+fn write_table(path: &Path, bytes: &[u8]) -> Result<Option<PathBuf>, String> {
+    let exists = path.is_file() && !is_stream(path);
+    let differs = exists && !crate::real_files::read(path, MAX_ROSTER_BYTES).is_ok_and(|old| old == bytes);
+    let backup = differs.then(|| output::back_up(path)).transpose()?;
+    write_atomically(path, bytes, Access::Default).map_err(output::write_error)?;
+    Ok(backup)
+}
+
 fn locale(args: &GradeArgs) -> Locale {
     args.lang.unwrap_or_default()
 }
@@ -149,6 +155,9 @@ fn write_results(args: &GradeArgs, course: &TranslatedCourse, attempts: &[Attemp
         match path {
             // Each format does its own escaping.
             Some(path) if path == stdout => out_styled!("{text}"),
+            Some(path) if [&args.out, &args.students].contains(&&Some(path.clone())) => {
+                written &= output::announce(&path, write_table(&path, text.as_bytes()));
+            }
             Some(path) => written &= write(&path, &text),
             None => {}
         }

@@ -115,6 +115,24 @@ fn signature(text: &str) -> String {
     start.chars().filter(|c| c.is_alphabetic()).take(48).collect()
 }
 
+/// A path with `/` as its separator, on any system.
+pub fn portable(path: &str) -> String {
+    path.replace(std::path::MAIN_SEPARATOR, "/")
+}
+
+/// Whether a text starts like one of the reports of `run`, `sweep` or `compare`.
+pub fn is_report(text: &str) -> bool {
+    const STARTS: [&str; 5] = [
+        r#"{"format":1,"#,
+        r#"[{"format":1,"#,
+        r#"<?xmlversion="1.0"encoding="UTF-8"?><testsuitesname="swarmlab""#,
+        r#"<!doctypehtml><htmllang="en"><head><metacharset="utf-8"><title>"#,
+        "seed,",
+    ];
+    let start: String = text.chars().filter(|c| !c.is_whitespace()).take(80).collect();
+    STARTS.iter().any(|own| start.starts_with(own))
+}
+
 /// Writes a report. Returns the backup, if the file held anything other than an earlier report.
 pub fn write_report(path: &Path, text: &str) -> Result<Option<PathBuf>, String> {
     write_guarded_report(path, text, false)

@@ -64,7 +64,7 @@ impl Destinations<'_> {
         if !is_first && !stdout_is_taken && !self.quiet {
             outln!();
         }
-        github::annotate(&|| ci::github_annotations(summary), stdout_is_taken);
+        github::annotate(&|checkout| ci::github_annotations(summary, checkout), stdout_is_taken);
         if stdout_is_taken {
             return;
         }

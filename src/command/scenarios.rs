@@ -236,13 +236,23 @@ pub fn find_in(folder: &Path, skip: Option<&Path>) -> Result<Vec<PathBuf>, Strin
     Ok(files)
 }
 
-/// The scenario and its traces, which no output may overwrite.
+/// The scenario, its traces and its `[files]`, which no output may overwrite.
 pub fn input_files(scenario: &Path, plan: &Scenario) -> Vec<PathBuf> {
     let workloads = plan.document().get("workload").and_then(toml::Value::as_array).into_iter().flatten();
     let traces = workloads.filter_map(|workload| workload.get("trace")?.as_str());
     let hosts = plan.document().get("cluster").and_then(|it| it.get("host")?.as_array()).into_iter().flatten();
     let traces = traces.chain(hosts.filter_map(|host| host.get("file")?.as_str()));
-    traces.map(|trace| scenario.with_file_name(trace)).chain([scenario.to_owned()]).collect()
+    let mut inputs: Vec<PathBuf> = traces.map(|trace| scenario.with_file_name(trace)).collect();
+    inputs.push(scenario.to_owned());
+    for (on_host, local) in plan.document().get("files").and_then(toml::Value::as_table).into_iter().flatten() {
+        let local = scenario.with_file_name(local.as_str().unwrap_or_default());
+        let prefix = format!("{on_host}/");
+        // A folder such as `.` also holds the reports of an earlier run.
+        let members = plan.files.iter().filter(|(_, text)| !super::output::is_report(text));
+        inputs.extend(members.filter_map(|(path, _)| Some(local.join(path.strip_prefix(&prefix)?))));
+        inputs.push(local);
+    }
+    inputs
 }
 
 /// Loads the scenarios of `run` or `sweep` and checks its output paths, or prints what is wrong.

@@ -39,9 +39,15 @@ impl Case {
             Status::Error => Some("error"),
             Status::Skipped => Some("skipped"),
         };
+        // GitLab shows only the text of an element, and drops its `message`.
+        let is_problem = matches!(self.status, Status::Failure | Status::Error);
+        let details = match is_problem && !self.details.starts_with(&self.message) {
+            true => format!("{}\n{}", self.message, self.details).trim_end().to_owned(),
+            false => self.details.clone(),
+        };
         let (file, line) = self.location.clone().unzip();
         json!({
-            "name": name, "tag": tag, "message": self.message, "details": self.details,
+            "name": name, "tag": tag, "message": self.message, "details": details,
             "file": file, "line": line, "seconds": self.seconds, "output": self.notes.join("\n"),
         })
     }

@@ -2,10 +2,28 @@
 
 use super::escaped;
 use super::summary::{CheckResult, Summary, label};
+use crate::docker::compose::absolute;
 use crate::markup::junit::{self, Case, Status};
 
 /// Failures that a step summary shows in detail. GitHub rejects a summary of more than 1 MiB.
 const SUMMARY_FAILURES: usize = 50;
+
+/// Where a command ran, and the folder to which the paths in a code review are relative.
+pub struct Checkout {
+    pub directory: String,
+    pub root: String,
+}
+
+impl Checkout {
+    /// A path below the root as a relative one, and any other as an absolute one.
+    pub(crate) fn path(&self, file: &str) -> String {
+        let file = &file.replace(std::path::MAIN_SEPARATOR, "/");
+        let has_drive = file.get(1..3) == Some(":/");
+        let path = if has_drive { absolute("/", file) } else { absolute(&absolute("/", &self.directory), file) };
+        let inside = path.strip_prefix(&format!("{}/", absolute("/", &self.root).trim_end_matches('/')));
+        inside.unwrap_or(&path).to_owned()
+    }
+}
 
 /// One test suite per scenario, with one test case per check.
 pub fn junit(summaries: &[Summary]) -> String {
@@ -27,8 +45,8 @@ pub fn junit(summaries: &[Summary]) -> String {
 }
 
 /// One workflow command per warning, and per failed or inconclusive check.
-pub fn github_annotations(summary: &Summary) -> String {
-    annotations(summary.name(), &summary.subject.file, summary.checks())
+pub fn github_annotations(summary: &Summary, checkout: &Checkout) -> String {
+    annotations(summary.name(), &checkout.path(&summary.subject.file), summary.checks())
 }
 
 pub(super) fn annotations(scenario: &str, file: &str, checks: Vec<CheckResult>) -> String {
@@ -44,7 +62,7 @@ pub(super) fn annotations(scenario: &str, file: &str, checks: Vec<CheckResult>) 
 pub(crate) fn annotation(level: &str, file: &str, line: usize, title: &str, message: &str) -> String {
     let data = |text: &str| escaped(text).replace('%', "%25").replace('\n', "%0A");
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
-    let (file, title) = (property(file.trim_start_matches("./")), property(title));
+    let (file, title) = (property(file), property(title));
     format!("::{level} file={file},line={line},title={title}::{}\n", data(message))
 }
 

@@ -61,9 +61,9 @@ pub fn warnings_text(comparison: &Comparison) -> String {
 }
 
 /// One GitHub Actions workflow command per warning.
-pub fn github_annotations(comparison: &Comparison) -> String {
+pub fn github_annotations(comparison: &Comparison, checkout: &super::ci::Checkout) -> String {
     let checks = with_warnings(comparison, |warnings| warnings.checks());
-    super::ci::annotations(&comparison.scenario, &comparison.file, checks)
+    super::ci::annotations(&comparison.scenario, &checkout.path(&comparison.file), checks)
 }
 
 /// One sentence for each measure that some runs lack, for checks that did not pass, and for releases that did not arrive.

@@ -2,19 +2,20 @@
 
 use super::inputs::Inputs;
 use super::patch::Base;
-use super::{Folders, options, outputs, print, rehearse, report_invalid, select, takes_stdout};
+use super::{options, outputs, print, rehearse, report_invalid, select, takes_stdout};
 use crate::args::DrillArgs;
 use crate::command::results::{check_outputs, write_output};
 use crate::command::workers::INTERRUPTED;
 use crate::drill::{Bundle, Drill, reason_to_skip};
+use crate::report::ci::Checkout;
 use std::path::PathBuf;
 
 /// Returns the worst exit status.
-pub fn drill(args: &DrillArgs, folders: &Folders, inputs: &Inputs) -> u8 {
+pub fn drill(args: &DrillArgs, checkout: &Checkout, inputs: &Inputs) -> u8 {
     if !check_outputs(&outputs(args), &args.files.iter().map(PathBuf::from).collect::<Vec<_>>()) {
         return 2;
     }
-    let (mut bundle, base, mut status) = (Bundle::new(&folders.directory, &folders.root), Base::new(args), 0);
+    let (mut bundle, base, mut status) = (Bundle::new(checkout), Base::new(args), 0);
     for (index, file) in args.files.iter().enumerate() {
         let args = DrillArgs { files: vec![file.clone()], ..args.clone() };
         let content = inputs.read(file).ok().filter(|_| args.skip_incomplete);
@@ -27,7 +28,7 @@ pub fn drill(args: &DrillArgs, folders: &Folders, inputs: &Inputs) -> u8 {
             bundle.add_skipped(file, &reason);
             continue;
         }
-        status = status.max(add_drill(&args, folders, inputs, &base, &mut bundle).unwrap_or_else(|problem| {
+        status = status.max(add_drill(&args, checkout, inputs, &base, &mut bundle).unwrap_or_else(|problem| {
             report_invalid(&args, inputs, &problem, &mut bundle);
             2
         }));
@@ -47,16 +48,16 @@ pub fn drill(args: &DrillArgs, folders: &Folders, inputs: &Inputs) -> u8 {
 
 fn add_drill(
     args: &DrillArgs,
-    folders: &Folders,
+    checkout: &Checkout,
     inputs: &Inputs,
     base: &Base,
     bundle: &mut Bundle,
 ) -> Result<u8, String> {
-    let options = options(args, folders);
+    let options = options(args, checkout);
     let mut drill = Drill::prepare(&options, &|path| inputs.read(path))?;
     select(&mut drill, &args.only)?;
     let Some(report) = rehearse(&drill, args, &options, inputs)? else { return Ok(INTERRUPTED) };
-    print(&report, args, folders);
+    print(&report, args);
     bundle.add(&options.files[0], &report, &|file| base.name(file));
     Ok(u8::from(report.failed()))
 }

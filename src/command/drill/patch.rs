@@ -1,10 +1,9 @@
 //! Writes the patch of `--patch`, and says how to apply it.
 
-use super::{back_up_unless_equal, portable};
+use super::back_up_unless_equal;
 use crate::args::DrillArgs;
-use crate::command::output::{self, shell_word};
+use crate::command::output::{self, portable, shell_word};
 use crate::command::results::{is_stdout, write_output};
-use crate::drill::Report;
 use std::path::{Path, PathBuf};
 
 /// `git apply` follows neither symbolic links nor `..`.

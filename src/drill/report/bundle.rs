@@ -1,16 +1,17 @@
 //! The reports of several stacks as one document of each format, with the files that were invalid or skipped.
 
 use super::Report;
-use super::github::{self, Repository};
+use super::github;
 use super::patch::patch;
 use crate::i18n::Locale;
 use crate::markup::junit::{self, Case, Status};
 use crate::markup::page;
+use crate::report::ci::Checkout;
 use serde_json::{Value, json};
 
 /// The results so far. It keeps nothing of a drill but its rendered parts.
 pub(crate) struct Bundle<'a> {
-    repository: Repository<'a>,
+    checkout: &'a Checkout,
     stacks: Vec<Value>,
     outlines: Vec<Value>,
     suites: Vec<(String, Vec<Case>)>,
@@ -21,19 +22,9 @@ pub(crate) struct Bundle<'a> {
 }
 
 impl<'a> Bundle<'a> {
-    /// The paths in SARIF and in annotations are relative to `root`, given that the drills ran in `directory`.
-    pub(crate) fn new(directory: &'a str, root: &'a str) -> Self {
+    pub(crate) fn new(checkout: &'a Checkout) -> Self {
         let (stacks, outlines, suites, results, diff, instructions) = Default::default();
-        Self {
-            repository: Repository { directory, root },
-            stacks,
-            outlines,
-            suites,
-            results,
-            diff,
-            instructions,
-            has_prerequisites: false,
-        }
+        Self { checkout, stacks, outlines, suites, results, diff, instructions, has_prerequisites: false }
     }
 
     /// `name` is that of [`Report::to_patch`].
@@ -43,7 +34,7 @@ impl<'a> Bundle<'a> {
         self.stacks.push(json);
         self.outlines.push(outline);
         self.suites.push((format!("drill {file}"), report.test_cases()));
-        self.results.extend(report.sarif_results(self.repository));
+        self.results.extend(report.sarif_results(self.checkout));
         let diff = report.diff(name);
         if !diff.is_empty() {
             self.instructions += &format!("\nFor {}:\n{}", file.escape_debug(), report.patch_instructions());
@@ -55,8 +46,8 @@ impl<'a> Bundle<'a> {
     /// Adds a stack that could not be drilled. Returns its annotation for GitHub Actions.
     pub(crate) fn add_invalid(&mut self, file: &str, line: usize, message: &str) -> String {
         self.add_undrilled(json!({ "file": file, "passed": false, "error": message }), file, Status::Error, message);
-        self.results.push(github::invalid_result(self.repository, file, line, message));
-        github::invalid_annotation(self.repository, file, line, message)
+        self.results.push(github::invalid_result(self.checkout, file, line, message));
+        github::invalid_annotation(self.checkout, file, line, message)
     }
 
     pub(crate) fn add_skipped(&mut self, file: &str, reason: &str) {

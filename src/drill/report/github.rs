@@ -1,9 +1,8 @@
 //! Findings at their lines in a code review: SARIF 2.1.0 and the annotations of GitHub Actions.
 
 use super::{Entry, Report};
-use crate::docker::compose::absolute;
 use crate::drill::findings::{Impact, RULES, Rule};
-use crate::report::ci::annotation;
+use crate::report::ci::{Checkout, annotation};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
@@ -18,23 +17,6 @@ const INVALID_INPUT: Rule = Rule {
     clause: "the stack cannot be read",
     help: "Correct the file, or export the variables that it requires.",
 };
-
-/// Where the drill ran, and the folder to which the paths in a review are relative.
-#[derive(Clone, Copy)]
-pub(super) struct Repository<'a> {
-    pub directory: &'a str,
-    pub root: &'a str,
-}
-
-impl Repository<'_> {
-    /// A path below the root as a relative one, and any other as an absolute one.
-    fn path(self, file: &str) -> String {
-        let has_drive = file.get(1..3) == Some(":/");
-        let path = if has_drive { absolute("/", file) } else { absolute(&absolute("/", self.directory), file) };
-        let inside = path.strip_prefix(&format!("{}/", absolute("/", self.root).trim_end_matches('/')));
-        inside.unwrap_or(&path).to_owned()
-    }
-}
 
 fn uri(path: &str) -> String {
     let encode = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._~/".contains(&byte) {
@@ -80,12 +62,12 @@ fn result(rule: &Rule, level: &str, (path, line): (&str, usize), text: &str, ide
     })
 }
 
-pub(super) fn invalid_result(repository: Repository, file: &str, line: usize, message: &str) -> Value {
-    result(&INVALID_INPUT, "error", (&repository.path(file), line), message, INVALID_INPUT.id)
+pub(super) fn invalid_result(checkout: &Checkout, file: &str, line: usize, message: &str) -> Value {
+    result(&INVALID_INPUT, "error", (&checkout.path(file), line), message, INVALID_INPUT.id)
 }
 
-pub(super) fn invalid_annotation(repository: Repository, file: &str, line: usize, message: &str) -> String {
-    annotation("error", &repository.path(file), line, &format!("drill: {}", INVALID_INPUT.id), message)
+pub(super) fn invalid_annotation(checkout: &Checkout, file: &str, line: usize, message: &str) -> String {
+    annotation("error", &checkout.path(file), line, &format!("drill: {}", INVALID_INPUT.id), message)
 }
 
 pub(super) fn log(results: Vec<Value>) -> Value {
@@ -107,27 +89,25 @@ pub(super) fn log(results: Vec<Value>) -> Value {
 }
 
 impl Report<'_> {
-    /// A SARIF 2.1.0 log. Its paths are relative to `root`, given that the drill ran in `directory`.
-    ///
-    /// Ignored findings are left out.
-    pub fn to_sarif(&self, directory: &str, root: &str) -> Value {
-        log(self.sarif_results(Repository { directory, root }))
+    /// A SARIF 2.1.0 log. Ignored findings are left out.
+    pub fn to_sarif(&self, checkout: &Checkout) -> Value {
+        log(self.sarif_results(checkout))
     }
 
-    pub(super) fn sarif_results(&self, repository: Repository) -> Vec<Value> {
+    pub(super) fn sarif_results(&self, checkout: &Checkout) -> Vec<Value> {
         let convert = |entry: &Entry| {
             let (finding, details) = (&entry.finding, entry.details());
             let text = format!("{}.\n{}", entry.message(), details.split_once('\n').unwrap_or_default().1.trim_end());
             let identity = format!("{}/{}/{}", self.drill.stack.name, finding.service, finding.id);
-            result(finding.rule(), self.level(entry), (&repository.path(&entry.file), entry.line), &text, &identity)
+            result(finding.rule(), self.level(entry), (&checkout.path(&entry.file), entry.line), &text, &identity)
         };
         self.ranked().into_iter().map(convert).collect()
     }
 
-    /// A workflow command for each finding, with paths as in [`to_sarif`](Self::to_sarif).
-    pub fn to_github_annotations(&self, directory: &str, root: &str) -> String {
+    /// A workflow command for each finding.
+    pub fn to_github_annotations(&self, checkout: &Checkout) -> String {
         let annotate = |entry: &Entry| {
-            let file = Repository { directory, root }.path(&entry.file);
+            let file = checkout.path(&entry.file);
             let (title, message) =
                 (format!("drill: {}", entry.finding.id), format!("{}\n{}", entry.message(), entry.details()));
             annotation(self.level(entry), &file, entry.line, &title, message.trim_end())

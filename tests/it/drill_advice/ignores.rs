@@ -18,7 +18,10 @@ services:
     let run = |stack: &str| {
         drill(&options(&["stack.yml"]), &[("stack.yml", stack)], "", false, |report| {
             report.strict = true;
-            (report.to_json(), report.to_sarif("/", "/"))
+            (
+                report.to_json(),
+                report.to_sarif(&swarmlab::internals::report::ci::Checkout { directory: "/".into(), root: "/".into() }),
+            )
         })
     };
     let (report, sarif) = run(stack);

@@ -96,7 +96,9 @@ fn no_report_reveals_what_follows_a_dollar_or_the_arguments_of_a_health_check() 
             report.to_text(),
             report.to_html(),
             report.to_junit(),
-            report.to_sarif("/", "/").to_string(),
+            report
+                .to_sarif(&swarmlab::internals::report::ci::Checkout { directory: "/".into(), root: "/".into() })
+                .to_string(),
         ];
         assert!(all.iter().all(|text| !text.to_lowercase().contains("zq7lm2") && !text.contains("apr1")), "{json:#}");
         assert_eq!(["web", "auth"].map(|it| &finding(&json, it, "unescaped-dollar")["line"]), [7, 13]);
