@@ -181,16 +181,17 @@ impl LiveCounts {
     }
 }
 
-/// Whether the leader counts running tasks of a service, although all of them are on hosts that are off and marked Down.
-pub(crate) fn is_only_reported(view: WorldView<'_>, service: &str) -> bool {
+/// Whether the leader counts tasks on hosts that are off and marked Down, while a service lacks replicas that really run.
+pub(crate) fn hides_missing_replicas(view: WorldView<'_>, name: &str) -> bool {
     let Some((_, leader)) = view.leader() else { return false };
     let state = &leader.state;
-    let Some(service) = state.services.values().find(|known| &**known.name() == service) else { return false };
-    let mut running =
-        state.tasks_of_service(service.key).filter(|task| task.status.state == TaskState::Running).peekable();
-    running.peek().is_some()
-        && running.all(|task| {
-            let node = task.node.and_then(|node| state.nodes.get(node));
-            node.is_some_and(|node| node.is_invalid() && view.0.host(node.host).daemon == DaemonState::Off)
-        })
+    let Some(service) = state.services.values().find(|known| &**known.name() == name) else { return false };
+    let tasks = || state.tasks_of_service(service.key);
+    let running_nodes = tasks().filter(|task| task.status.state == TaskState::Running).filter_map(|task| task.node);
+    let has_lost_task = running_nodes
+        .filter_map(|node| state.nodes.get(node))
+        .any(|node| node.is_invalid() && view.0.host(node.host).daemon == DaemonState::Off);
+    // A global service wants no task once all its nodes are Down.
+    let wanted = || tasks().filter(|task| task.desired <= TaskState::Running).count().max(1) as u64;
+    has_lost_task && replicas(&view, name).is_ok_and(|live| live < wanted())
 }

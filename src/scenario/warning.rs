@@ -107,7 +107,7 @@ impl WarningKind {
                 "`swarmlab why` explains that moment; to allow some failures, send a `load` and check requests.success_rate"
             }
             Self::UnforwardedLoad => {
-                "a load follows no redirect; if you test the proxy's own response, set accept = [\"unforwarded_load\"]"
+                "request a path that the proxy forwards; if you test its own response, set accept = [\"unforwarded_load\"]"
             }
             Self::FailedRelease => "correct the release; if it is meant to fail, check services[NAME].release",
             Self::FailedInput => "name only what every seed has, or find it with `$(...)`; `undo` takes a command back",

@@ -44,7 +44,7 @@ pub(crate) fn unknown_names(condition: &Condition, ledger: &Ledger, session: &Se
     doubts
 }
 
-/// Whether a condition that holds would be false with the replicas that really run, because all hosts of a service are off.
+/// Whether a condition that holds would be false with the replicas that really run, because some of its tasks are on hosts that are off.
 #[derive(Clone, Debug)]
 pub(crate) struct StaleCount {
     live: Condition,
@@ -70,13 +70,13 @@ impl StaleCount {
 
     pub(crate) fn check(&self, view: WorldView<'_>) -> Option<Doubt> {
         view.0.env.injections().next()?;
-        let is_dark = |service: &String| live::is_only_reported(view, service);
+        let is_short = |service: &String| live::hides_missing_replicas(view, service);
         let service = match &self.services[..] {
-            [] => view.services()?.iter().map(|service| service.name.to_string()).find(is_dark)?,
-            named => named.iter().find(|service| is_dark(service))?.clone(),
+            [] => view.services()?.iter().map(|service| service.name.to_string()).find(is_short)?,
+            named => named.iter().find(|service| is_short(service))?.clone(),
         };
         let reason = format!(
-            "no replica of {service} runs, but `running` counts tasks on hosts that are off; write {}",
+            "{service} lacks replicas, but `running` counts tasks on hosts that are off; write {}",
             self.live.source()
         );
         (self.live.judge(&view) == Verdict::False).then_some(Doubt {
@@ -104,8 +104,20 @@ pub(super) fn blind_spot(spot: BlindSpotKind, at: Time) -> Option<Doubt> {
 }
 
 /// The loads that a proxy answered in place of its backends, each with the number of its terminal.
+///
+/// A load that expects an error status tests the proxy's refusal, provided that another one tests the backends of that port.
 pub(crate) fn unforwarded_loads(session: &Session) -> impl Iterator<Item = (Option<usize>, Doubt)> {
-    session.world().env.requests().traffic.unforwarded.iter().map(|(terminal, (at, reason))| {
+    let requests = session.world().env.requests();
+    let unforwarded = &requests.traffic.unforwarded;
+    let is_forwarded = |port: u16| {
+        requests.loads().any(|load| load.parameters.to.1 == port && !unforwarded.contains_key(&load.terminal))
+    };
+    let tests_refusal = move |terminal: Option<usize>| {
+        let mut own = requests.loads().filter(|load| load.terminal == terminal).peekable();
+        own.peek().is_some()
+            && own.all(|load| load.details.criterion.is_refusal() && is_forwarded(load.parameters.to.1))
+    };
+    unforwarded.iter().filter(move |(terminal, _)| !tests_refusal(**terminal)).map(|(terminal, (at, reason))| {
         (*terminal, Doubt { kind: WarningKind::UnforwardedLoad, at: *at, reason: reason.to_string() })
     })
 }

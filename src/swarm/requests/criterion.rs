@@ -28,6 +28,11 @@ impl Outcome {
 }
 
 impl Criterion {
+    /// Whether it asks for an error status.
+    pub(crate) fn is_refusal(self) -> bool {
+        matches!(self, Self::Status(FIRST_ERROR_STATUS..))
+    }
+
     /// The criterion of `load` and `answer`, whose user has chosen the path.
     pub(crate) fn of_user(expected: Option<u16>, rules: &Rules) -> Self {
         match expected {
