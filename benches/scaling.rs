@@ -31,8 +31,8 @@ fn instructions(name: &str, template: &str, size: u64) -> f64 {
     command.args(["--tool=cachegrind", "--cache-sim=no", &format!("--cachegrind-out-file={}", counts.display())]);
     // These shorten the translation of the binary, which is most of a small run.
     command.args(["--vex-iropt-level=0", "--vex-guest-chase=no"]);
-    let output = command.arg(binary).args(["run", "--strict"]).arg(&scenario).output().expect("Valgrind starts");
-    assert!(output.status.success(), "`swarmlab run --strict {}` failed: {}", scenario.display(), output.status);
+    let output = command.arg(binary).arg("run").arg(&scenario).output().expect("Valgrind starts");
+    assert!(output.status.success(), "`swarmlab run {}` failed: {}", scenario.display(), output.status);
     let counts = std::fs::read_to_string(counts).expect("Valgrind writes its counts");
     let summary = counts.lines().find_map(|line| line.strip_prefix("summary: ")?.parse::<f64>().ok());
     summary.expect("they end with a summary") / 1e6

@@ -30,7 +30,7 @@ jobs:
         with:
           scenarios: deploy
           seeds: 1..2000
-          args: --strict --shrink
+          args: --shrink
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:

@@ -21,7 +21,7 @@ swarmlab:
       "$root/bin/swarmlab" drill "$STACK"
       --junit results/drill.xml --report results/drill.html --patch results/fixes.patch
     - >-
-      "$root/bin/swarmlab" sweep --strict "$SCENARIOS" --seeds "$SEEDS" --shrink --out results/failures
+      "$root/bin/swarmlab" sweep "$SCENARIOS" --seeds "$SEEDS" --shrink --out results/failures
       --json results/sweep.json --junit results/junit.xml --report results/report.html
   artifacts:
     when: always

@@ -30,7 +30,7 @@ spec:
             # Statuses 1 (failed) and 3 (inconclusive) are left to the merge Job.
             - |
               ((shard = JOB_COMPLETION_INDEX + 1))
-              ./swarmlab sweep --strict scenarios --seeds "$SEEDS" --shard "$shard/$SHARDS" --jobs 2 \
+              ./swarmlab sweep scenarios --seeds "$SEEDS" --shard "$shard/$SHARDS" --jobs 2 \
                 --json "results/shard-$shard.json" --shrink --out "results/failures-$shard" || [[ $? == [13] ]]
           resources:
             requests: { cpu: "2", memory: 512Mi }
@@ -57,7 +57,7 @@ spec:
           command: [bash, -c]
           args:
             - |
-              ./swarmlab merge --strict results/shard-*.json \
+              ./swarmlab merge results/shard-*.json \
                 --json results/sweep.json --junit results/junit.xml --report results/report.html
           volumeMounts:
             - { name: data, mountPath: /data }

@@ -13,7 +13,7 @@ job=$(sbatch --parsable --array="1-${SHARDS:-4}" --cpus-per-task="${CPUS:-1}" /d
 #SBATCH --job-name=swarmlab-sweep --requeue
 results=results-$SLURM_ARRAY_JOB_ID shard=$SLURM_ARRAY_TASK_ID
 # Statuses 1 (failed) and 3 (inconclusive) are left to the merge job.
-swarmlab sweep --strict "$@" --shard "$shard/$SLURM_ARRAY_TASK_MAX" --jobs "$SLURM_CPUS_PER_TASK" \
+swarmlab sweep "$@" --shard "$shard/$SLURM_ARRAY_TASK_MAX" --jobs "$SLURM_CPUS_PER_TASK" \
   --json "$results/shard-$shard.json" --shrink --out "$results/failures-$shard" || [[ $? == [13] ]]
 END
 )
@@ -24,7 +24,7 @@ echo "Submitted array $job. Reports will be in $results."
 
 status=0
 sbatch --quiet --wait --job-name=swarmlab-merge --dependency="afterany:$job" --output="$results/merge.log" --wrap \
-  "swarmlab merge --strict $results/shard-*.json --json $results/sweep.json --junit $results/junit.xml --report $results/report.html" ||
+  "swarmlab merge $results/shard-*.json --json $results/sweep.json --junit $results/junit.xml --report $results/report.html" ||
   status=$?
 cat "$results/merge.log"
 exit "$status"

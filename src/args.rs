@@ -294,7 +294,7 @@ pub struct TestArgs {
     /// Reduce the first failure to a small scenario, written to DIR/NAME.min.toml.
     #[arg(long, requires = "out")]
     pub shrink: bool,
-    /// Fail if part of a scenario did not happen, such as a step whose command was refused.
+    /// Fail on warnings even if the scenario has `strict = false`.
     #[arg(long)]
     pub strict: bool,
     /// Print only failures, warnings and notes.
@@ -371,7 +371,7 @@ pub struct MergeArgs {
     /// Write the results as CSV (shards of `compare` only).
     #[arg(long, value_name = "F.csv")]
     pub csv: Option<PathBuf>,
-    /// Fail if part of a scenario did not happen, such as a step whose command was refused.
+    /// Fail on warnings even if the shards ran without strict mode.
     #[arg(long)]
     pub strict: bool,
     /// Print only failures, warnings and notes.

@@ -90,6 +90,7 @@ impl Lab {
         let mut session = Session::new(&config);
         let terminal = session.open(HostId(0), None);
         session.keep_failures();
+        session.set_headless();
         Self { session: LabSession(session), terminal, timeout: TIMEOUT, audit: Audit::default() }
     }
 
@@ -121,21 +122,20 @@ impl Lab {
     /// Checks that a condition (`swarmlab docs conditions`) holds now.
     ///
     /// # Errors
-    /// The condition is invalid, false or unknown.
+    /// The condition is invalid, false or unknown, or it holds only over no data or by a comparison that cannot work.
     pub fn check(&self, condition: &str) -> Result<(), LabError> {
         let (condition, view) = (self.condition(condition)?, WorldView(self.session.0.world()));
         self.check_request_limits(&condition)?;
         if condition.judge(&view) != Verdict::True {
             return Err(self.error(condition.explain(&view)));
         }
-        self.audit.held(condition, &self.session.0, None);
-        Ok(())
+        self.audit.held(condition, &self.session.0, None).map_err(|reason| self.error(reason))
     }
 
     /// Advances time until a condition holds, and returns how long that took. `within` is a duration such as `"90s"`.
     ///
     /// # Errors
-    /// An argument is invalid, or the condition does not hold in time.
+    /// An argument is invalid, or the condition does not hold in time as [`Self::check`] requires.
     pub fn eventually(&mut self, condition: &str, within: &str) -> Result<Duration, LabError> {
         let parsed = self.condition(condition)?;
         let (start, within) = (self.now(), self.duration(within)?);
@@ -144,7 +144,8 @@ impl Lab {
         self.audit.follow(&mut self.session.0, result.is_err().then_some(self.terminal));
         self.check_request_limits(&parsed)?;
         result?;
-        self.audit.held(parsed, &self.session.0, (self.now() == start).then_some(within));
+        let awaited = (self.now() == start).then_some(within);
+        self.audit.held(parsed, &self.session.0, awaited).map_err(|reason| self.error(reason))?;
         Ok(self.now().since(start))
     }
 

@@ -98,6 +98,8 @@ pub struct Session {
     /// Up to date only in the present of a timeline, since a replay does not rebuild it.
     experiment_setup: Arc<ExperimentSetup>,
     saves: Vec<files::saves::Save>,
+    /// See [`Self::set_headless`].
+    is_headless: bool,
     /// A recent checkpoint, from which `why` replays instead of from the start.
     nearby_checkpoint: Option<Arc<Session>>,
     /// The log of finished commands.
@@ -189,6 +191,7 @@ impl Session {
             marks: Arc::default(),
             experiment_setup: Arc::default(),
             saves: Vec::new(),
+            is_headless: false,
             nearby_checkpoint: None,
             command_log: command_log::CommandLog::default(),
             failures: None,

@@ -18,6 +18,7 @@ folder_confidential = { $file } contains files that may be confidential: { $file
 folder_may_show = { $file } may show the content of confidential files: { $files }
 folder_put_not_typed = replayed commands cannot read real files, and neither can scripts in an opened recording or a lesson; type the `put` command yourself
 folder_save_not_typed = nothing was saved: scripts in an opened recording or a lesson cannot write real files; type the `save` command yourself
+folder_save_in_test = nothing was saved: a scenario or a test cannot write real files
 folder_unread_share_hint = { $path } was left out of the lab ({ $reason }), because the recorded session did not read it; to include it, open the recording with `--share DIR:{ $mount }` or type `{ $command }`, and then repeat any build or copy of it
 folder_put_merged = `put` merges folders, so { $folder } still has: { $files }
 refresh_changed = updated in { $folder }: { $files }

@@ -43,7 +43,7 @@ pub struct CompareArgs {
     /// Write a self-contained HTML report.
     #[arg(long, value_name = "F.html")]
     pub report: Option<PathBuf>,
-    /// Fail if part of a scenario did not happen, such as a step whose command was refused, or a run lacks a measure.
+    /// Fail on a warning or a missing measure even in a recording, or with `strict = false`.
     #[arg(long)]
     pub strict: bool,
     /// Do not print the progress bar or the charts.

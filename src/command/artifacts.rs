@@ -90,9 +90,9 @@ pub fn write_seed(folder: &Path, plan: &Scenario, overrides: &[Override], seed: 
     Ok(())
 }
 
-/// Shrinks the first failing seed to `NAME.min.toml`. `None` if a file cannot be written.
+/// Shrinks the [main failure](Summary::main_failure) to `NAME.min.toml`. `None` if a file cannot be written.
 pub fn write_shrunk(folder: &Path, plan: &Scenario, summary: &mut Summary, cancelled: &dyn Fn() -> bool) -> Option<()> {
-    let Some(seed) = summary.failing().next().map(|trial| trial.seed) else {
+    let Some(seed) = summary.main_failure().map(|trial| trial.seed) else {
         if summary.exit_status() != 0 {
             errln!("{}: nothing to shrink, because no single run failed", plan.name);
         }

@@ -108,12 +108,11 @@ fn copies(path: &Path, name: &str, from: Option<&Path>) -> Result<Vec<NewFile>, 
     Ok(files)
 }
 
-/// Replaces the value of the top-level `name`, and sets `strict` and `wording` if they are unset. Keeps comments and layout.
+/// Replaces the value of the top-level `name`, and sets `wording` if it is unset. Keeps comments and layout.
 fn renamed(text: &str, name: &str) -> String {
     #[derive(serde::Deserialize)]
     struct Named {
         name: toml::Spanned<String>,
-        strict: Option<toml::Value>,
         wording: Option<toml::Value>,
     }
     let mut text = text.to_owned();
@@ -121,10 +120,8 @@ fn renamed(text: &str, name: &str) -> String {
         let end = text[old.name.span().end..].find('\n').map_or(text.len(), |end| old.name.span().end + end);
         let end = text[..end].trim_end_matches('\r').len();
         let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
-        for (value, line) in [(old.wording, "wording = \"current\""), (old.strict, "strict = true")] {
-            if value.is_none() {
-                text.insert_str(end, &format!("{newline}{line}"));
-            }
+        if old.wording.is_none() {
+            text.insert_str(end, &format!("{newline}wording = \"current\""));
         }
         text.replace_range(old.name.span(), &toml::Value::from(name).to_string());
     }

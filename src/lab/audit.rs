@@ -49,11 +49,24 @@ impl Audit {
     }
 
     /// Records a condition that holds now. `awaited` is the limit of an `eventually` that did not have to wait.
-    pub(super) fn held(&self, condition: Condition, session: &Session, awaited: Option<Duration>) {
+    ///
+    /// Fails if it holds over no data, or by a comparison that cannot work. The other warnings can depend on later checks.
+    pub(super) fn held(
+        &self,
+        condition: Condition,
+        session: &Session,
+        awaited: Option<Duration>,
+    ) -> Result<(), String> {
         let (mut evidence, now) = (Evidence::new(&condition, None), session.world().now());
         evidence.observe(&Verdict::True, &mut Watcher::new(condition.clone()), &WorldView(session.world()));
+        let review = Review::new(session, &self.ledger, &[&condition]);
+        let mut doubts = review.misreadings(&condition).into_iter().chain(evidence.doubts(&condition, &review));
+        if let Some(doubt) = doubts.find(|it| matches!(it.kind, WarningKind::NoData | WarningKind::InvalidComparison)) {
+            return Err(format!("{}: {}: {}", doubt.kind.name(), condition.source(), doubt.reason));
+        }
         evidence.relapse = awaited.map(|limit| Relapse::new(now, now.saturating_add(limit)));
         self.checks().push(Check { condition, evidence, start: awaited.map(|_| session.clone().into()) });
+        Ok(())
     }
 
     pub(super) fn warnings(&self, session: &Session) -> Vec<String> {

@@ -4,6 +4,7 @@ use super::columns::WIDTH;
 use super::summary::Summary;
 use super::text::{escaped, hanging_indent};
 use crate::engine::Time;
+use crate::markup::junit::Status;
 use crate::scenario::sweep::{Ending, Finding, Trial};
 use crate::wrap;
 
@@ -30,9 +31,11 @@ fn clipped(text: &str) -> String {
 }
 
 impl Summary {
-    /// The cause in the first seed that did not pass, and the command that replays it. Empty if everything passed.
+    /// The cause in the [main failure](Self::main_failure) or else the first inconclusive seed, and the command that replays it. Empty if everything passed.
     pub(super) fn cause_and_replay(&self) -> String {
-        let trial = self.failing().chain(self.ending_in(Ending::Unknown)).next();
+        let has_failed_rule = self.sweep_checks().iter().any(|check| check.status == Status::Failure);
+        let trial = self.main_failure().or_else(|| self.ending_in(Ending::Unknown).next());
+        let trial = trial.filter(|trial| !(has_failed_rule && trial.fails_only_by_warnings()));
         let mut out = trial.and_then(|trial| self.cause_text(trial)).unwrap_or_default();
         // A threshold can fail although every seed has passed.
         if let Some(seed) = trial.map(|trial| trial.seed).or_else(|| self.worst_failing_seed()) {

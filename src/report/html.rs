@@ -71,7 +71,8 @@ fn section(summary: &Summary, plan: Option<&Scenario>) -> Value {
         true => table(&MEASURE_COLUMNS, measures.map(Value::from).collect()),
         false => table(&["measure", "value"], measures.map(|row| json!([row.first(), row.last()])).collect()),
     };
-    let mut candidates = summary.failing().chain(summary.ending_in(Ending::Unknown)).chain(&summary.trials);
+    let mut candidates =
+        summary.main_failure().into_iter().chain(summary.ending_in(Ending::Unknown)).chain(&summary.trials);
     let example = candidates.find(|trial| trial.ending != Ending::Panicked);
     json!({
         "name": summary.name(), "about": summary.subject.about, "file": summary.subject.file,
@@ -79,7 +80,6 @@ fn section(summary: &Summary, plan: Option<&Scenario>) -> Value {
         "totals": summary.is_sweep.then(|| summary.totals()),
         "checks": summary.checks_html(),
         "missing_evidence": summary.missing_evidence(),
-        "fixed_ties": summary.fixed_ties(),
         "problems": problems.collect::<Value>(),
         "check_notes": summary.notes(),
         "assumptions": summary.assumptions(),

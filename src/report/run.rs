@@ -72,8 +72,11 @@ impl<'a> RunReport<'a> {
         crate::scenario::sweep::Origin::current().add_to(&mut report);
         report["strict"] = plan.strict.into();
         report["warnings"] = summary.warnings().to_json();
-        if summary.exit_status() == 1 {
-            report["outcome"] = "failed".into();
+        report["sweep_checks"] = summary.sweep_checks_json();
+        match summary.exit_status() {
+            1 => report["outcome"] = "failed".into(),
+            3 => report["outcome"] = "unknown".into(),
+            _ => {}
         }
         report["failures"] = failures
             .map(|finding| {

@@ -46,7 +46,7 @@ pub(super) struct Subject {
 pub struct Summary {
     pub(super) subject: Subject,
     pub(super) selection: SeedSelection,
-    /// False for `run`, which does not judge thresholds or `sometimes`.
+    /// False for `run`, which judges only the thresholds and `sometimes` expectations that one seed can decide.
     pub(super) is_sweep: bool,
     /// In the order of their seeds.
     pub(super) trials: Vec<Trial>,
@@ -200,6 +200,11 @@ impl Summary {
         self.trials.iter().filter(|trial| trial.ending.is_failure())
     }
 
+    /// The seed to explain: the lowest in which a check failed, or else the lowest that fails by a warning.
+    pub fn main_failure(&self) -> Option<&Trial> {
+        self.failing().min_by_key(|trial| trial.fails_only_by_warnings())
+    }
+
     pub(super) fn ending_in(&self, ending: Ending) -> impl Iterator<Item = &Trial> {
         self.trials.iter().filter(move |trial| trial.ending == ending)
     }
@@ -313,8 +318,22 @@ impl Summary {
         let mut checks: Vec<_> = (0..self.subject.checks.len()).map(|index| self.check(index)).collect();
         checks.extend(self.sweep_checks());
         checks.extend(self.remaining_seeds());
+        checks.extend(self.nothing_checked());
         checks.extend(self.warnings().checks());
         checks
+    }
+
+    /// The pseudo-check that makes a single run inconclusive if only a sweep can judge all of its file's checks.
+    fn nothing_checked(&self) -> Option<CheckResult> {
+        // The last check of a run is that of the model's invariants.
+        let has_only_rules = !self.is_sweep && self.subject.checks.len() == 1 && !self.subject.rules.is_empty();
+        if !has_only_rules || self.sweep_checks().iter().any(|check| check.status != Status::Skipped) {
+            return None;
+        }
+        let message = "one run cannot decide these checks".to_owned();
+        let set: String = self.subject.set.iter().map(|setting| format!(" --set {}", shell_word(setting))).collect();
+        let details = format!("help:    swarmlab sweep {} --seeds 1..100{set}", shell_word(&self.subject.file));
+        Some(CheckResult::new("nothing was checked".into(), None, Status::Error, message, details))
     }
 
     /// The pseudo-check that reports an incomplete sweep.
@@ -327,14 +346,6 @@ impl Summary {
         let status = if self.failing().next().is_some() { Status::Skipped } else { Status::Error };
         let message = format!("stopped after {done} of {wanted} seeds");
         Some(CheckResult::new("remaining seeds".into(), None, status, message, String::new()))
-    }
-
-    /// The note of a sweep whose seeds all break ties in the same order.
-    pub(super) fn fixed_ties(&self) -> Option<&'static str> {
-        let is_fixed = self.is_sweep && self.subject.shuffled_ties == Some(false);
-        is_fixed.then_some(
-            "Ties are broken in a fixed order. To try Swarm's random orders, sweep with --set ties=shuffled.",
-        )
     }
 
     /// What thresholds and `sometimes` expectations are checked against.
@@ -361,7 +372,8 @@ impl Summary {
         CheckResult::new(name, line, Status::Passed, String::new(), String::new())
     }
 
-    /// Thresholds and `sometimes` expectations. They are skipped unless every seed of the sweep is present.
+    /// Thresholds and `sometimes` expectations. They are skipped unless every seed of the sweep is present, or a single
+    /// run decides them.
     pub(super) fn sweep_checks(&self) -> Vec<CheckResult> {
         let runs = self.runs();
         let skipped = match self.selection.shard {
@@ -372,7 +384,8 @@ impl Summary {
         };
         let judge = |rule: &SweepRule| {
             let check = rule.check(&runs);
-            let (status, message) = match (skipped, check.passed) {
+            let is_decided = !self.is_sweep && runs.iter().any(|run| rule.verdict_of_run(*run).is_some());
+            let (status, message) = match (skipped.filter(|_| !is_decided), check.passed) {
                 (Some(reason), _) => (Status::Skipped, format!("{} ({reason})", check.detail)),
                 (None, Some(true)) => (Status::Passed, check.detail),
                 (None, Some(false)) => (Status::Failure, check.detail),

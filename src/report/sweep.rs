@@ -45,8 +45,10 @@ impl Summary {
     /// The text report of a sweep.
     pub fn to_text(&self) -> String {
         let mut out = format!("{}, {}\n  {}\n", escaped(self.name()), self.scope(), self.totals());
-        out.extend(self.fixed_ties().map(|note| hanging_indent("  ", &note.replace(". ", ".\n"))));
-        out += &self.seeds_text("failing", &self.failing().collect::<Vec<_>>());
+        // The seeds that fail only by a warning come last, and the section of warnings explains them.
+        let mut failing: Vec<&Trial> = self.failing().collect();
+        failing.sort_by_key(|trial| trial.fails_only_by_warnings());
+        out += &self.seeds_text("failing", &failing);
         let counts = self.failure_counts();
         if counts.values().map(|(count, _)| count).sum::<u64>() > 1 {
             for (name, (count, first)) in counts {
@@ -172,7 +174,10 @@ impl Summary {
     /// The first of these seeds in detail, and the numbers of the others.
     fn seeds_text(&self, adjective: &str, trials: &[&Trial]) -> String {
         let Some((first, others)) = trials.split_first() else { return String::new() };
-        let mut out = format!("\n  first {adjective} seed: {}\n", first.seed);
+        let mut out = match others.iter().all(|other| other.seed > first.seed) {
+            true => format!("\n  first {adjective} seed: {}\n", first.seed),
+            false => format!("\n  first seed with a failed check: {}\n", first.seed),
+        };
         // Warnings have a section of their own.
         for finding in first.decisive().filter(|finding| !finding.is_warning()) {
             let at = finding.detail.at.map(|at| format!(" (at {at})")).unwrap_or_default();

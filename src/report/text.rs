@@ -7,6 +7,7 @@ use super::summary::{CheckResult, Summary};
 use super::sweep::number;
 use super::{LogEntry, Outcome, Report};
 use crate::engine::Duration;
+use crate::markup::junit::Status;
 use crate::scenario::{ExpectationOutcome, Measured};
 use crate::wrap;
 use nu_ansi_term::{Color, Style};
@@ -129,14 +130,15 @@ fn event_log(lines: &[LogEntry], tones: &[Tone], painter: Painter) -> String {
 /// The outcome of the run on one line.
 fn verdict(report: &Report, plan_summary: Option<&Summary>, painter: Painter) -> String {
     let judgements = || report.expectations.iter().map(|expectation| &expectation.judgement);
-    let total = report.expectations.len() + report.outputs.len();
+    let rules = plan_summary.map(Summary::sweep_checks).unwrap_or_default();
+    let rules_with = |status: Status| rules.iter().filter(|rule| rule.status == status).count();
+    let total = report.expectations.len() + report.outputs.len() + rules.len() - rules_with(Status::Skipped);
     let passed = judgements().filter(|judgement| **judgement == ExpectationOutcome::Held).count()
-        + report.outputs.iter().filter(|output| output.faults.is_empty()).count();
+        + report.outputs.iter().filter(|output| output.faults.is_empty()).count()
+        + rules_with(Status::Passed);
     let unknown = judgements().filter(|judgement| matches!(judgement, ExpectationOutcome::Unknown { .. })).count();
     let mut summary = match total {
-        0 if plan_summary.is_some_and(|summary| !summary.sweep_checks().is_empty()) => {
-            "nothing was checked, because only `swarmlab sweep` judges these checks".to_owned()
-        }
+        0 if !rules.is_empty() => "nothing was checked, because only `swarmlab sweep` judges these checks".to_owned(),
         0 => "no checks defined".to_owned(),
         1 => format!("{passed} of 1 check passed"),
         _ => format!("{passed} of {total} checks passed"),
@@ -156,6 +158,7 @@ fn verdict(report: &Report, plan_summary: Option<&Summary>, painter: Painter) ->
     };
     let (tone, label) = match report.outcome() {
         _ if plan_summary.is_some_and(|summary| summary.exit_status() == 1) => (Tone::Bad, "FAILED"),
+        _ if plan_summary.is_some_and(|summary| summary.exit_status() == 3) => (Tone::Warning, "INCONCLUSIVE"),
         Outcome::Held => (Tone::Good, "PASSED"),
         Outcome::Unknown => (Tone::Warning, "INCONCLUSIVE"),
         Outcome::Failed => (Tone::Bad, "FAILED"),

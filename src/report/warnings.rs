@@ -125,7 +125,7 @@ impl<'a> WarningReport<'a> {
         if self.groups.is_empty() {
             return String::new();
         }
-        let effect = if self.strict { "failures in strict mode" } else { "--strict makes them failures" };
+        let effect = if self.strict { "they fail the run" } else { "--strict makes them failures" };
         let mut out = format!("\nWarnings ({effect}):\n");
         out.extend(self.checks().iter().take(LISTED).map(CheckResult::to_text));
         if self.len() > LISTED {

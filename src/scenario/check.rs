@@ -126,7 +126,7 @@ fn read_scenario(path: &str, file: &File, top: &Table, read: ReadFile) -> Scenar
         }
     };
     let ties = match top.text("ties") {
-        None => Ties::Natural,
+        None => Ties::Shuffled,
         Some(ties) => match ties.text.as_str() {
             "natural" => Ties::Natural,
             "shuffled" => Ties::Shuffled,
@@ -139,7 +139,7 @@ fn read_scenario(path: &str, file: &File, top: &Table, read: ReadFile) -> Scenar
     };
     // The variables are already expanded. This makes the key a known one, for suggestions.
     let _ = top.value(vars::TABLE);
-    let strict = top.bool("strict").unwrap_or_default();
+    let strict = top.bool("strict").unwrap_or(true);
     let wording = wording(file, top);
     let accepted = warning::accepted(file, top);
     let (policy, setup) = policy::read(file, top);
@@ -219,6 +219,7 @@ pub(crate) fn initial_state(path: &str, file: &File, top: &Table) -> Scenario {
         path: path.to_string(),
         seed: top.number("seed", 0, i64::MAX).and_then(|seed| u64::try_from(seed).ok()).unwrap_or(0),
         duration: MAX_DURATION,
+        // A whole class sees the same placement.
         ties: Ties::Natural,
         images: image::read(file, top, cluster.as_ref(), None),
         files: files(file, top),

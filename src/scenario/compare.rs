@@ -28,7 +28,7 @@ pub(crate) use summary::Summary;
 
 use super::sweep::{Seeds, Shard, digest, digest_of};
 use super::warning::WarningKind;
-use super::{Override, Scenario, Ties, Warning};
+use super::{Override, Scenario, Warning};
 use crate::observe::nearest;
 use crate::session::shell::{self, ShellError};
 use crate::swarm::world::{World, WorldConfig};
@@ -58,7 +58,7 @@ impl Candidate {
         Ok(Self { name: name.into(), commands })
     }
 
-    /// Like [`Self::measure`], and calls `observer` after every event.
+    /// Like [`Self::measure_observed`], and calls `observer` after every event.
     pub fn measure_observed(
         &self,
         plan: &Scenario,
@@ -70,7 +70,7 @@ impl Candidate {
 
     /// The plan that [`Self::measure`] runs.
     fn applied_to(&self, plan: &Scenario) -> Scenario {
-        let mut plan = with_shuffled_ties(plan);
+        let mut plan = plan.clone();
         plan.setup.extend(self.commands.iter().cloned());
         plan
     }
@@ -89,15 +89,6 @@ impl Candidate {
         };
         self.commands.iter().any(|command| command.starts_with(verb))
     }
-}
-
-/// The plan with shuffled ties, unless its file sets `ties`.
-fn with_shuffled_ties(plan: &Scenario) -> Scenario {
-    let mut plan = plan.clone();
-    if !plan.document().contains_key("ties") {
-        plan.ties = Ties::Shuffled;
-    }
-    plan
 }
 
 fn metrics_of(plans: &[Scenario]) -> Vec<Metric> {

@@ -97,10 +97,25 @@ pub struct Scenario {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Ties {
     /// By slot, then name, then id.
-    #[default]
     Natural,
     /// In an order drawn from the seed.
+    #[default]
     Shuffled,
+}
+
+impl Ties {
+    /// Those with which a session began.
+    pub(super) fn of(start: &WorldConfig) -> Self {
+        if start.settings.shuffle_ties { Self::Shuffled } else { Self::Natural }
+    }
+
+    /// The value of the key `ties`.
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Self::Natural => "natural",
+            Self::Shuffled => "shuffled",
+        }
+    }
 }
 
 /// The part of a scenario that a step of a run comes from.
@@ -140,11 +155,14 @@ impl Scenario {
         Ok(())
     }
 
-    /// Reads a scenario that a recording holds. It reads no file.
+    /// Reads a scenario that a recording holds. It reads no file. A lab is no test, so it is strict only if it says so.
     pub(super) fn from_source(source: &ScenarioSource) -> Result<Self, String> {
         let overrides: Vec<Override> = source.overrides.iter().map(|it| it.parse()).collect::<Result<_, _>>()?;
         let read = |name: &str| source.traces.get(name).cloned().ok_or_else(|| "is not in the recording".to_owned());
-        Self::parse_with(&source.name, &source.text, &overrides, &read).map_err(|errors| errors.render())
+        let mut scenario =
+            Self::parse_with(&source.name, &source.text, &overrides, &read).map_err(|errors| errors.render())?;
+        scenario.strict &= scenario.document.contains_key("strict");
+        Ok(scenario)
     }
 
     /// Whether its steps, workload or faults differ between seeds.

@@ -76,6 +76,14 @@ impl Scenario {
 }
 
 impl SweepRule {
+    /// What one run decides for itself, whatever other seeds do. `None` if only a sweep can judge the rule.
+    pub(crate) fn verdict_of_run(&self, run: (&[Measured], &Observations)) -> Option<bool> {
+        match self {
+            Self::Sometimes { .. } => self.check(&[run]).passed.filter(|is_reached| *is_reached),
+            Self::Threshold(threshold) => threshold.verdict_of_run(run),
+        }
+    }
+
     /// Checks the rule. The order of the runs does not matter.
     pub fn check(&self, runs: &Runs) -> SweepCheck {
         match self {
@@ -106,6 +114,17 @@ impl Threshold {
             Measured::NotReached { .. } => Some(f64::INFINITY),
             Measured::NotBegun => None,
         }
+    }
+
+    /// An upper limit on the maximum and a lower limit on the minimum bind every run. Any other limit may be met by other seeds.
+    fn verdict_of_run(&self, run: (&[Measured], &Observations)) -> Option<bool> {
+        let value = self.sample(run.0, run.1)?;
+        let is_within = match Statistic::parse(&self.statistic)? {
+            Statistic::Quantile(0) => value >= self.at_least?,
+            Statistic::Quantile(WHOLE) => value <= self.at_most?,
+            Statistic::Quantile(_) | Statistic::Mean => return None,
+        };
+        if is_within { self.check(&[run]).passed.filter(|passed| *passed) } else { Some(false) }
     }
 
     /// What its limits on a numeric measure claim about the health of the application.
@@ -189,6 +208,9 @@ impl Threshold {
     }
 }
 
+/// The quantile of the maximum.
+const WHOLE: u64 = 1_000_000;
+
 enum Statistic {
     Mean,
     /// The nearest-rank quantile, in parts per million.
@@ -210,7 +232,7 @@ impl Statistic {
     fn of(&self, sorted: &[f64]) -> Option<f64> {
         (!sorted.is_empty()).then(|| match self {
             Self::Mean => rounded(sorted.iter().sum::<f64>() / sorted.len() as f64),
-            Self::Quantile(share) => sorted[(share * sorted.len() as u64).div_ceil(1_000_000).max(1) as usize - 1],
+            Self::Quantile(share) => sorted[(share * sorted.len() as u64).div_ceil(WHOLE).max(1) as usize - 1],
         })
     }
 }

@@ -3,10 +3,11 @@
 //! The scenario is run before it is returned, and must do what the session did. Sessions that a scenario
 //! cannot express need a recording instead.
 
+mod saves;
 mod verify;
 
 use super::run::RunOptions;
-use super::{Scenario, built_in_images};
+use super::{Scenario, Ties, built_in_images};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::session::rerun::UserInputs;
@@ -22,6 +23,8 @@ use verify::{Difference, Line, Original};
 
 /// The line that identifies a scenario exported from a session.
 pub const ABOUT: &str = "about = \"Saved from an interactive session\"";
+
+const WITHOUT_SAVE: &str = "# `save` was omitted, so the fingerprint differs from the original session's.";
 
 const NEEDS_SHELL: &str =
     "it gives a different result as a step, which starts without the variables, folder and jobs of earlier lines";
@@ -52,12 +55,19 @@ pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, Strin
     check_inputs(recording)?;
     let original = Original::replay(recording)?;
     let complete = with_steps(&head, &original.lines);
+    let (lines, saving_lines) = saves::omit(&original.lines);
     if Scenario::parse(name, &complete).is_ok_and(|plan| original.is_reproduced_by(&plan)) {
-        return Ok(complete);
+        if saving_lines.is_empty() {
+            return Ok(complete);
+        }
+        let text = with_steps(&format!("{WITHOUT_SAVE}\n{head}"), &lines);
+        if Scenario::parse(name, &text).is_ok_and(|plan| original.check(&plan, &lines, &saving_lines).is_ok()) {
+            return Ok(text);
+        }
     }
     let mut kept = Vec::new();
     let mut omitted = Vec::new();
-    for line in &original.lines {
+    for line in &lines {
         match Scenario::parse(name, &with_steps(&head, std::slice::from_ref(line))) {
             Ok(_) => kept.push(line.clone()),
             Err(errors) if original.had_effect(line) => {
@@ -76,6 +86,7 @@ pub(crate) fn convert(recording: &Recording, name: &str) -> Result<String, Strin
         "# Invalid commands were omitted, so the fingerprint differs from the original session's."
     };
     let head = format!("{comment}\n{head}");
+    omitted.extend(saving_lines);
     let mut problem = String::new();
     for steps in [join_tied_lines(kept.clone()), kept] {
         let text = with_steps(&head, &steps);
@@ -183,9 +194,7 @@ fn head(recording: &Recording, name: &str) -> Result<String, String> {
     // A scenario cannot have a duration of zero.
     let duration = format_offset(recording.end.at.max(Time::ZERO + Duration::from_nanos(1)));
     let mut out = format!("format = 1\nname = {name:?}\n{ABOUT}\nseed = {seed}\nduration = \"{duration}\"\n");
-    if start.settings.shuffle_ties {
-        out += "ties = \"shuffled\"\n";
-    }
+    let _ = writeln!(out, "ties = {:?}", Ties::of(start).name());
     if start.settings.policy != Policy::default() {
         let _ = write!(out, "\n[policy]\nplacement = {:?}\n", start.settings.policy.name());
     }

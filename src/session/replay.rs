@@ -143,8 +143,8 @@ impl Session {
         Ok(Replayed { session, warning: Some(warning.to_string()) })
     }
 
-    /// Replays a recording of another model. It keeps that model's statuses if they make a difference, because a line such
-    /// as `load .. && docker ..` would otherwise lose its work.
+    /// Replays a recording of another model. It keeps that model's statuses if they make a difference, because a
+    /// `wait until` could otherwise outlast the inputs that follow it.
     fn convert(recording: &Recording) -> Result<Self, ReplayError> {
         // Most model changes do not affect a given recording, so event numbers are tried before times.
         let exactly = |recording| Self::replay_exactly(recording, Observed::Steps, &mut Self::discard_output);

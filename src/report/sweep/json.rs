@@ -51,6 +51,13 @@ impl Summary {
         json
     }
 
+    pub(in crate::report) fn sweep_checks_json(&self) -> Value {
+        let checks = self.sweep_checks().into_iter().map(|check| {
+            json!({"name": check.name, "line": check.line, "verdict": verdict(check.status), "detail": check.message})
+        });
+        checks.collect()
+    }
+
     /// Reads the JSON of a complete shard; `None` if it is anything else.
     pub fn from_shard(json: &Value) -> Option<Self> {
         let (selection, subject) =
@@ -82,8 +89,9 @@ impl Summary {
 
     /// Combines all the shards of one sweep; `None` if there are none.
     pub fn merge(mut shards: Vec<Self>) -> Option<Self> {
-        // An unsharded sweep shrinks its lowest failing seed.
-        let failing = shards.iter().filter_map(|shard| Some((shard.failing().next()?.seed, &shard.shrunk)));
+        // An unsharded sweep shrinks its main failure.
+        let rank = |shard: &Self| shard.main_failure().map(|trial| (trial.fails_only_by_warnings(), trial.seed));
+        let failing = shards.iter().filter_map(|shard| Some((rank(shard)?, &shard.shrunk)));
         let shrunk = failing.min().and_then(|(_, shrunk)| shrunk.clone());
         let mut trials: Vec<Trial> = shards.iter_mut().flat_map(|shard| std::mem::take(&mut shard.trials)).collect();
         trials.sort_by_key(|trial| trial.seed);
@@ -105,9 +113,6 @@ impl Summary {
         let failures = failures.map(|(name, (count, first))| json!({"name": name, "seeds": count, "first": first}));
         let injected =
             self.injected().into_iter().map(|(kind, (fired, seeds))| (kind, json!({"fired": fired, "seeds": seeds})));
-        let sweep_checks = self.sweep_checks().into_iter().map(|check| {
-            json!({"name": check.name, "line": check.line, "verdict": verdict(check.status), "detail": check.message})
-        });
         let mut json = json!({
             "format": FORMAT,
             "scenario": self.subject.name,
@@ -131,7 +136,7 @@ impl Summary {
         for (kind, (fired, seeds)) in self.moments() {
             json["fault_moments"][kind] = json!({"fired": fired, "seeds": seeds});
         }
-        json["sweep_checks"] = sweep_checks.collect();
+        json["sweep_checks"] = self.sweep_checks_json();
         json["notes"] = self.notes_json();
         json["assumptions"] = self.assumptions().into();
         json["set"] = self.subject.set.clone().into();

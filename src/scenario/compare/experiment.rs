@@ -5,7 +5,7 @@
 
 use super::sample::Sampler;
 use super::sliced::{SLICE_EVENTS, end_slice, run_to_end};
-use super::{Candidate, Comparison, Sample, with_shuffled_ties};
+use super::{Candidate, Comparison, Sample};
 use crate::engine::{Duration, Seed, Time};
 use crate::i18n::{Text, t};
 use crate::scenario::run::releases::ReleaseLog;
@@ -169,7 +169,10 @@ impl Experiment {
         };
         let mut results = Sample { warnings: Some(Vec::new()), ..Sample::default() };
         let session = if let Some((plan, run)) = &self.scenario {
-            let plan = if has_own_seed { plan.clone() } else { with_shuffled_ties(plan) };
+            let mut plan = plan.clone();
+            if has_own_seed {
+                plan.ties = crate::scenario::Ties::of(&self.start);
+            }
             let options = RunOptions { trace: self.user.need_trace(), ..RunOptions::of_sweep(seed) };
             let mut equivalent = plan.clone();
             equivalent.setup.extend(policy.commands.iter().cloned());

@@ -179,6 +179,7 @@ impl<'a> Runner<'a> {
     /// the file's steps keep their numbers.
     pub(super) fn set_up(&mut self, session: &mut Session, plan: &Scenario) {
         session.keep_failures();
+        session.set_headless();
         session.set_wording(plan.wording);
         if self.settles {
             session.keep_changes();

@@ -12,12 +12,13 @@ use std::ops::Range;
 use toml::{Table, Value};
 
 /// Keys that are dropped or regenerated. All others are copied.
-const REPLACED: [&str; 15] = [
+const REPLACED: [&str; 16] = [
     "format",
     "name",
     "about",
     "seed",
     "strict",
+    "ties",
     "duration",
     "cluster",
     "files",
@@ -291,6 +292,9 @@ impl<'a> Original<'a> {
         // TOML integers are signed. A larger seed has to be given with --seed.
         out.extend(i64::try_from(self.seed).map(|seed| format!("seed = {seed}\n")));
         out += &draft.time_entry("duration", draft.end);
+        out += &entry("ties", self.plan.ties.name());
+        // What shrinking removes leaves unused definitions and failing commands behind.
+        out += "strict = false\n";
         out += &format!("\n{}", self.settings(draft));
         let scripts = self.scripts(draft);
         for ((_, index), script) in &scripts {

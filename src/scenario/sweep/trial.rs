@@ -180,6 +180,10 @@ impl Trial {
         }
     }
 
+    pub(crate) fn fails_only_by_warnings(&self) -> bool {
+        self.main_failure().is_some_and(Finding::is_warning)
+    }
+
     /// A compact, lossless encoding.
     pub fn encode(&self) -> Value {
         let findings = self.findings.iter().map(|finding| {

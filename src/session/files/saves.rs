@@ -33,6 +33,11 @@ impl Session {
         paths.collect()
     }
 
+    /// Declares that no front end takes the requests of `save`, as in a scenario. The command then says so.
+    pub(crate) fn set_headless(&mut self) {
+        self.is_headless = true;
+    }
+
     /// Whether a `save` is waiting for the front end.
     pub(crate) fn has_saves(&self) -> bool {
         !self.saves.is_empty()
@@ -53,7 +58,9 @@ impl Session {
     /// Passes a request to the front end, provided that the user has typed its command.
     pub(in crate::session) fn request_save(&mut self, id: TerminalId, save: Save) {
         let terminal = &mut self.terminals[id.0];
-        if terminal.may_access_real_files() {
+        if self.is_headless {
+            terminal.announce(t!(folder_save_in_test));
+        } else if terminal.may_access_real_files() {
             self.saves.push(save);
         } else if !terminal.runs_stored_line() {
             // A replay cannot tell this case, so neither the status nor a pipe may show it.

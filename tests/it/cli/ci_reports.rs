@@ -106,7 +106,7 @@ fn sweep_checks_are_judged_only_over_all_seeds() {
         "[[measure]]\nname = 'n'\nvalue = 'nodes.size()'\n[[threshold]]\nmeasure = 'n'\nstatistic = 'p99'\nat_most = 0",
     ] {
         sandbox.write("x.toml", &format!("{idle}{rule}"));
-        assert_eq!(sandbox.ok("run x.toml --quiet", ""), "");
+        assert_eq!(sandbox.run("run x.toml", "").status, Some(3));
         sandbox.ok("sweep x.toml --seeds 1..2 --shard 1/2 --json a", "");
         sandbox.ok("sweep x.toml --seeds 1..2 --shard 2/2 --json b", "");
         for line in ["merge a b", "sweep x.toml --seeds 1..2"] {

@@ -49,8 +49,7 @@ fn every_outcome_has_its_status() {
             "[[expect]]\nname = \"three run\"\nfrom = \"20s\"\nuntil = \"30s\"\nalways = 'services[\"web\"].running == 3'\n",
         ),
     );
-    let unknown =
-        file("unknown.toml", scenario("[[expect]]\nat = \"30s\"\ncheck = 'services[\"wbe\"].running == 2'\n"));
+    let unknown = file("unknown.toml", scenario("[[expect]]\nat = \"0s\"\ncheck = 'services[\"web\"].running == 2'\n"));
     let output_mismatch = file("printed.toml", scenario("[[output]]\nstep = 1\ncontains = [\"converged\"]\n"));
     for (status, path) in [(0, &passing), (1, &failing), (3, &unknown), (1, &output_mismatch)] {
         let run = run_program(&["run", path]);
@@ -494,7 +493,7 @@ fn docs_lists_its_pages_and_the_reference_scenario_runs() {
         ("lab", &["| `partition ", "clock HOST"]),
         ("scenario", &["[[expect]]"]),
         ("conditions", &["`services[NAME].running`", "`answer("]),
-        ("scenarios", &["shuffled"]),
+        ("scenarios", &["[[expect]]"]),
         ("recovery", &["--force-new-cluster"]),
         ("keys", &["`Space`"]),
         ("limits", &["| Hosts | 5000 |"]),

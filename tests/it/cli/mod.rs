@@ -3,6 +3,7 @@
 mod attempts;
 mod ci_reports;
 mod commands;
+mod defaults;
 mod discovery;
 mod drill;
 mod fuzz_readers;

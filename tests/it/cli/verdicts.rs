@@ -40,9 +40,11 @@ fn on_github(sandbox: &Sandbox, line: &str) -> ProcessOutput {
 
 #[test]
 #[ignore = "slow"]
-fn every_report_names_a_failed_step_and_strict_mode_fails() {
+fn every_report_names_a_failed_step_in_both_modes() {
     let sandbox = cases("failed-step");
-    for (flag, status, element, level) in [("", 0, "<skipped", "::warning"), (" --strict", 1, "<failure", "::error")] {
+    for (flag, status, element, level) in
+        [(" --set strict=false", 0, "<skipped", "::warning"), ("", 1, "<failure", "::error")]
+    {
         let line = format!("sweep failed-step.toml --seeds 1..2 --json s.json --junit s.xml --report s.html{flag}");
         let result = on_github(&sandbox, &line);
         assert_eq!(result.status, Some(status), "{}", result.stderr);
@@ -56,8 +58,7 @@ fn every_report_names_a_failed_step_and_strict_mode_fails() {
         let warning = &report["warnings"][0];
         assert_eq!([&warning["line"], &warning["count"], &warning["runs"], &warning["seed"]], [15, 2, 2, 1]);
     }
-    assert!(sandbox.ok("run -q failed-step.toml", "").contains("wbe"));
-    sandbox.edit("failed-step.toml", "[cluster]", "strict = true\n[cluster]");
+    assert!(sandbox.ok("run -q failed-step.toml --set strict=false", "").contains("wbe"));
     assert_eq!(sandbox.run("run failed-step.toml --json r.json", "").status, Some(1));
     assert_eq!(json(&sandbox, "r.json")["outcome"], "failed");
 }
@@ -65,6 +66,7 @@ fn every_report_names_a_failed_step_and_strict_mode_fails() {
 #[test]
 fn merge_keeps_warnings_and_can_make_them_failures() {
     let sandbox = cases("merge-warnings");
+    sandbox.edit("failed-step.toml", "[cluster]", "strict = false\n[cluster]");
     for shard in 1..=2 {
         sandbox.ok(&format!("sweep failed-step.toml --seeds 1..2 --shard {shard}/2 --json {shard}.json"), "");
     }
@@ -81,6 +83,7 @@ fn merge_keeps_warnings_and_can_make_them_failures() {
 #[test]
 fn compare_reports_refused_arrivals_and_failed_scores() {
     let sandbox = cases("compare-warnings");
+    sandbox.edit("refused-arrivals.toml", "[cluster]", "strict = false\n[cluster]");
     let line = "compare refused-arrivals.toml --policy swarm --policy missing-label.cel --seeds 1..2";
     let text = sandbox.ok(&format!("{line} --json c.json --report c.html"), "");
     for report in [text, sandbox.read("c.html")] {
@@ -113,7 +116,7 @@ fn compare_tells_score_files_with_the_same_name_apart() {
     let sandbox = cases("compare-names");
     sandbox.write("a/score.cel", "node.tasks");
     sandbox.write("b/score.cel", "-node.tasks");
-    sandbox.ok("compare rollback.toml --policy a/score.cel --policy b/score.cel --seeds 1 --json c.json", "");
+    sandbox.ok("compare ties.toml --policy a/score.cel --policy b/score.cel --seeds 1 --json c.json", "");
     let policies = &json(&sandbox, "c.json")["policies"];
     assert_ne!(policies[0]["name"], policies[1]["name"]);
 }
@@ -161,7 +164,7 @@ fn earlier_failures_are_set_aside() {
 #[test]
 fn report_folders_are_created_or_refused_before_the_work() {
     let sandbox = cases("folders");
-    sandbox.ok("sweep refused-arrivals.toml --seeds 1 --junit results/ci/junit.xml", "");
+    sandbox.run("sweep refused-arrivals.toml --seeds 1 --junit results/ci/junit.xml", "");
     assert!(sandbox.read("results/ci/junit.xml").contains("<testsuite"));
     for path in ["ties.toml/junit.xml", "results", "new/"] {
         let result = sandbox.run(&format!("sweep ties.toml --seeds 1 --junit {path}"), "");

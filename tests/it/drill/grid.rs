@@ -168,10 +168,10 @@ fn a_removed_option_of_traefik_is_quoted() {
 fn a_placeholder_never_passes_for_a_backend_of_the_docker_provider() {
     let sandbox = cases("traefik");
     let one_host = "--managers 1 --workers 0 --seeds 1..1";
-    assert_eq!(sandbox.run("run no-port.toml", "").status, Some(1));
+    assert_eq!(sandbox.run("run no-port.toml --set strict=false", "").status, Some(1));
     sandbox.edit("no-port.yml", "replicas: 2", "replicas: 1");
-    assert_eq!(sandbox.run("run no-port.toml", "").status, Some(0));
-    assert_ne!(sandbox.run("run --strict no-port.toml", "").status, Some(0));
+    assert_eq!(sandbox.run("run no-port.toml --set strict=false", "").status, Some(0));
+    assert_ne!(sandbox.run("run no-port.toml", "").status, Some(0));
     assert_eq!(sandbox.run(&format!("drill no-port.yml {one_host} --only quorum --strict"), "").status, Some(1));
     let change = format!("drill labels.yml --from labels-old.yml {one_host} --max-outage 5s");
     assert_eq!(sandbox.run(&change, "").status, Some(1));

@@ -35,7 +35,8 @@ fn parse(text: &str) -> Scenario {
 
 fn aimed_case(name: &str) -> Scenario {
     let text = std::fs::read_to_string(root().join(format!("tests/cases/rare/{name}.toml"))).unwrap();
-    parse(&text.replace("[chaos]", "[chaos]\ntiming = 'events'"))
+    // Only a failed check counts as finding the weakness.
+    parse(&format!("strict = false\n{}", text.replace("[chaos]", "[chaos]\ntiming = 'events'")))
 }
 
 fn seeded(seed: u64) -> RunOptions {

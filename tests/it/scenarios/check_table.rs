@@ -150,14 +150,11 @@ fn a_journal_is_resumed_only_with_the_evidence_of_a_new_run() {
 
 #[test]
 #[ignore = "slow"]
-fn a_sweep_with_fixed_ties_names_the_flag_that_finds_a_hung_update() {
+fn a_sweep_finds_a_hung_update_that_fixed_ties_hide() {
     let sandbox = cases("ties");
     let line = "sweep pending-slot.toml --seeds 1..20";
-    let flag = "--set ties=shuffled";
-    assert_eq!(sandbox.ok(line, "").matches(flag).count(), 1);
-    let shuffled = sandbox.run(&format!("{line} {flag}"), "");
-    assert_eq!(shuffled.status, Some(1));
-    assert!(!shuffled.stdout.contains("fixed order"), "{}", shuffled.stdout);
+    assert_eq!(sandbox.run(line, "").status, Some(1));
+    sandbox.ok(&format!("{line} --set ties=natural"), "");
 }
 
 #[test]

@@ -149,6 +149,7 @@ fn every_report_says_how_long_a_check_was_unknown() {
     let scenario = r#"format = 1
         name = "unknown"
         duration = "100s"
+        strict = false
         cluster = { managers = 1, workers = 1 }
         step = [{ at = "70s", run = "kill m1" }]
         expect = [{ from = "10s", always = "nodes.size() == 2" }, { always = "truth.hosts['w1'].up" }]

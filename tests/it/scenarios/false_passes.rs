@@ -75,10 +75,10 @@ fn strict_mode_fails_each_case_for_its_own_reason() {
         ("rebalancer-score", &["failed_score"]),
         ("unused-image", &["unused_definition"]),
     ] {
-        let (status, strict) = report(&sandbox, &format!("sweep strict/{file}.toml --seeds 1..1 --strict"));
+        let (status, strict) = report(&sandbox, &format!("sweep strict/{file}.toml --seeds 1..1"));
         assert_eq!((status, kinds(&strict)), (Some(1), expected.to_vec()), "{file}");
         assert!(strict["warnings"].as_array().unwrap().iter().all(|warning| warning["line"].is_u64()), "{strict}");
-        assert_eq!(sandbox.run(&format!("run -q strict/{file}.toml"), "").status, Some(0), "{file}");
+        assert_eq!(sandbox.run(&format!("run -q strict/{file}.toml --set strict=false"), "").status, Some(0), "{file}");
     }
     let checked = sandbox.run("check strict/no-such-value.toml", "");
     assert_eq!((checked.status, checked.stderr.matches("no-such-value.toml:").count()), (Some(0), 3));
@@ -224,11 +224,13 @@ fn a_lab_reports_the_same_warnings() {
         lab.warnings().iter().map(|warning| warning.split(':').next().unwrap()).collect::<Vec<_>>().join(" ")
     };
     let after = |lines: &str, condition: &str| kinds(&|lab| lab.run(lines).and_then(|_| lab.check(condition)));
-    assert_eq!(after("wait 1s", "requests.failed == 0"), "no_data");
-    assert_eq!(
-        after("wait 1s", "!tasks.exists(t, t.state == 'crashed' || t.node == 'w9')"),
-        "invalid_comparison unknown_name"
-    );
+    for (condition, kind) in
+        [("requests.failed == 0", "no_data"), ("!tasks.exists(t, t.state == 'crashed')", "invalid_comparison")]
+    {
+        assert!(healthy.check(condition).unwrap_err().to_string().contains(kind));
+        assert!(healthy.clone().eventually(condition, "1s").unwrap_err().to_string().contains(kind));
+    }
+    assert_eq!(after("wait 1s", "!tasks.exists(t, t.node == 'w9')"), "unknown_name");
     assert_eq!(after("docker service scale wbe=1; wait 1s", "raft.quorum"), "failed_step");
     assert_eq!(after(&format!("{KILL_ALL}; wait 1m"), "services['web'].running == 2"), "stale_count");
     assert_eq!(after("load m1 rate=2/s for=5s; kill w1; wait 5s", "requests.failed == 0"), "fault_without_traffic");

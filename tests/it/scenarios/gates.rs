@@ -138,8 +138,8 @@ fn a_shrunk_file_can_be_swept_beside_its_original() {
 }
 
 #[test]
-fn a_run_that_skips_its_only_threshold_does_not_deny_having_checks() {
-    let output = cases("threshold").run("run threshold.toml", "");
-    let verdict = output.stdout.lines().find(|line| line.starts_with("PASSED")).unwrap();
-    assert!(verdict.contains("swarmlab sweep"), "{verdict}");
+fn a_run_that_skips_its_only_threshold_is_inconclusive() {
+    let output = cases("threshold").run("run threshold.toml --set threshold.1.statistic=mean", "");
+    assert_eq!(output.status, Some(3));
+    assert!(output.stdout.contains("swarmlab sweep"), "{}", output.stdout);
 }

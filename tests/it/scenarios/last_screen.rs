@@ -198,7 +198,7 @@ fn the_help_for_a_missing_stack_file_shows_the_key_that_supplies_it() {
     sandbox.write("stack.yml", "services: { app: { image: nginx } }");
     let scenario = WEB.replace("kill w1", "docker stack deploy -d -c stack.yml a").replace("50s", "12s");
     sandbox.write("a.toml", &scenario);
-    let text = sandbox.ok("run a.toml", "");
+    let text = sandbox.run("run a.toml", "").stdout;
     let key = compiled(r"files = \{.*\}").find(&text).unwrap().as_str().to_owned();
     sandbox.write("a.toml", &format!("{scenario}{key}"));
     assert!(!sandbox.ok("run a.toml", "").contains("Warnings"));

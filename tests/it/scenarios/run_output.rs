@@ -28,6 +28,7 @@ fn scenario_with(fault: &str) -> Scenario {
     support::parse_scenario(&format!(
         r#"format = 1
 name = "events"
+ties = "natural"
 duration = "1m"
 cluster = {{ managers = 1, workers = 1 }}
 step = [

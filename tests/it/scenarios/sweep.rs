@@ -115,7 +115,7 @@ fn exit_statuses_and_bad_arguments() {
     let passing = file("held.toml", "format = 1\nname = \"held\"\nduration = \"20s\"\n[cluster]\nmanagers = 1\n");
     let unknown = file(
         "unknown.toml",
-        "format = 1\nname = \"unknown\"\nduration = \"20s\"\n[cluster]\nmanagers = 1\n\
+        "format = 1\nname = \"unknown\"\nstrict = false\nduration = \"20s\"\n[cluster]\nmanagers = 1\n\
          [[expect]]\nat = \"9s\"\ncheck = 'nodes[\"m9\"].leader'\n",
     );
     let status = |files: &[&str]| run_program(&[&["sweep", "--seeds", "1..=3"], files].concat()).status;

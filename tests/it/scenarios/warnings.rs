@@ -108,7 +108,7 @@ fn a_warning_has_the_count_and_the_first_error() {
     assert!((10_000_000_000..11_000_000_000).contains(&warning["at"].as_i64().unwrap()));
     let error = warning["error"].as_str().unwrap();
     assert!(error.contains(BAD) && error.contains("service wbe not found"), "{error}");
-    assert_eq!(report["outcome"], "held");
+    assert_eq!(report["outcome"], "failed");
 }
 
 #[test]

@@ -130,7 +130,7 @@ fn the_time_view_lists_a_fault_only_when_it_happens() {
 #[test]
 fn the_log_has_the_commands_that_ran_each_before_its_output() {
     let script = "echo \\\n  a; echo a || echo skipped\non w1\nsleep 3\necho b\nsleep 1000\necho late";
-    let rows = log(&with_script("order", script, "").ok("run s.toml", ""));
+    let rows = log(&with_script("order", script, "").run("run s.toml", "").stdout);
     let rows: Vec<String> = rows.iter().map(|(at, row)| format!("{} {row}", at / 1_000)).collect();
     let expected =
         ["0 m1$ echo a", "0 a", "0 m1$ echo a", "0 a", "0 m1$ on w1", "0 w1$ sleep 3", "3 w1$ echo b", "3 b"];
@@ -157,7 +157,7 @@ fn folding_keeps_repeated_faults_and_the_state_of_a_stuck_command() {
     let script = "docker service create -q --name web --constraint node.role==manager nginx
         for i in 1 2 3 4; do docker kill $(docker ps -q); sleep 10; done
         docker service create --name stuck --constraint node.labels.a==b nginx";
-    let report = with_script("unfolded", script, "").ok("run s.toml", "");
+    let report = with_script("unfolded", script, "").run("run s.toml", "").stdout;
     assert_eq!(report.matches("Failed: web.1").count(), 4, "{report}");
     for line in ["overall progress: 0 out of 1", "1/1: no suitable node"] {
         assert_eq!(report.matches(line).count(), 1, "{report}");

@@ -99,7 +99,6 @@ fn from_the_help_to_a_scenario() {
     press(&mut lab, "1 =");
     assert_shows(&mut lab, "Differences at");
     press(&mut lab, "esc i");
-    lab.enter("save by-hand.toml");
     let recording = lab.timeline().recording();
     let scenario = write::scenario(&recording, "by-hand").unwrap_or_else(|problem| panic!("{problem}"));
     let again = parse_scenario(&scenario).run(&RunOptions::default());

@@ -58,6 +58,7 @@ fn scenario_can_match_the_released_wording_and_line_breaks() {
         r#"
         format = 1
         name = "legacy"
+        ties = "natural"
         duration = "1m"
         cluster = {{ managers = 1, workers = 2 }}
 

@@ -138,7 +138,7 @@ fn a_recording_converts_and_the_starter_is_valid() {
 #[ignore = "slow"]
 fn scenarios_keep_their_verdicts_notes_and_json_keys() {
     let sandbox = fixtures("scenarios");
-    let is_stable = |key: &str| STABLE.contains(&key) || ["kind", "line", "strict"].contains(&key);
+    let is_stable = |key: &str| STABLE.contains(&key) || ["kind", "line"].contains(&key);
     let seeds = if full_run() { 50 } else { 2 };
     for name in ["settled", "blocking", "memory", "wording"] {
         sandbox.ok(&format!("run scenarios/{name}.toml --json run-{name}.json"), "");

@@ -96,11 +96,11 @@ fn scenarios_keep_their_verdicts() {
     }
     let kind = "failed_release";
     assert_eq!(kinds(&sandbox, "run scenarios/release.toml"), json!([0, [], [kind, kind, kind]]));
-    assert_eq!(kinds(&sandbox, "run scenarios/unnoticed.toml"), json!([0, [kind], []]));
-    assert_eq!(kinds(&sandbox, "run scenarios/unnoticed.toml --strict"), json!([1, [kind], []]));
-    assert_eq!(kinds(&sandbox, "run scenarios/unnoticed.toml --strict --set vars.check=true"), json!([0, [], []]));
+    assert_eq!(kinds(&sandbox, "run scenarios/unnoticed.toml --set strict=false"), json!([0, [kind], []]));
+    assert_eq!(kinds(&sandbox, "run scenarios/unnoticed.toml"), json!([1, [kind], []]));
+    assert_eq!(kinds(&sandbox, "run scenarios/unnoticed.toml --set vars.check=true"), json!([0, [], []]));
     sandbox.edit("scenarios/unnoticed.toml", "format = 1", "format = 1\naccept = [\"failed_release\"]");
-    assert_eq!(kinds(&sandbox, "run scenarios/unnoticed.toml --strict"), json!([0, [], [kind]]));
+    assert_eq!(kinds(&sandbox, "run scenarios/unnoticed.toml"), json!([0, [], [kind]]));
 }
 
 #[test]

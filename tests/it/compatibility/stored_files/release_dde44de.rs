@@ -52,8 +52,10 @@ fn an_instructors_course_and_cause_stay_valid() {
 fn scenarios_keep_their_verdicts_warnings_and_json_keys() {
     let sandbox = fixtures("scenarios");
     for name in ["every-key", "load", "trace", "warnings"] {
-        sandbox.ok(&format!("run scenarios/{name}.toml --json run-{name}.json"), "");
-        let is_stable = |key: &str| STABLE.contains(&key) || ["kind", "line", "strict"].contains(&key);
+        let run = format!("run scenarios/{name}.toml");
+        assert_eq!(sandbox.run(&run, "").status, Some((name == "warnings").into()));
+        sandbox.ok(&format!("{run} --set strict=false --json run-{name}.json"), "");
+        let is_stable = |key: &str| STABLE.contains(&key) || ["kind", "line"].contains(&key);
         assert_report(&sandbox, &format!("run-{name}.json"), &is_stable);
     }
 }

@@ -101,7 +101,7 @@ fn an_instructors_course_and_application_stay_valid() {
 #[ignore = "slow"]
 fn scenarios_keep_their_verdicts_warnings_and_json_keys() {
     let sandbox = fixtures("scenarios");
-    let is_stable = |key: &str| STABLE.contains(&key) || ["kind", "line", "strict"].contains(&key);
+    let is_stable = |key: &str| STABLE.contains(&key) || ["kind", "line"].contains(&key);
     for name in ["traffic", "accept", "gpus"] {
         sandbox.ok(&format!("run scenarios/{name}.toml --json run-{name}.json"), "");
         assert_report(&sandbox, &format!("run-{name}.json"), &is_stable);

@@ -123,7 +123,7 @@ fn scenarios_keep_their_verdicts_warnings_and_json_keys() {
     for (arguments, report, status) in runs {
         let result = sandbox.run(&format!("run scenarios/{arguments} --json {report}"), "");
         assert_eq!(result.status, Some(status), "{arguments}: {}", result.stderr);
-        assert_report(&sandbox, report, &|key| STABLE.contains(&key) || ["kind", "line", "strict"].contains(&key));
+        assert_report(&sandbox, report, &|key| STABLE.contains(&key) || ["kind", "line"].contains(&key));
     }
     assert_eq!(sandbox.run("run scenarios/aimed.min.toml", "").status, Some(1));
 }

@@ -8,6 +8,7 @@ const SCENARIO: &str = r#"
 cluster = { managers = 1, workers = 1 }
 vars = { replicas = 1, rate = 1 }
 images.unused = { start = "1s" }
+strict = false
 measure = [
   { name = "running", value = 'services["web"].running' },
   { name = "requests", value = 'requests.total' },
@@ -104,6 +105,7 @@ fn failed_requests_and_inconclusive_checks_do_not_improve_a_result() {
     let body = r#"
 cluster = { managers = 1, workers = 0 }
 vars = { port = 80, service = "web-1" }
+accept = ["unknown_name"]
 workload = [{ name = "web", flags = ["--publish=80:80"] }]
 step = [{ at = "10s", run = "load http://m1/ rate=9/s for=1s; load http://m1:$port/ rate=1/s for=1s" }]
 expect = [{ name = "runs", at = "50s", check = 'services["$service"].running == 1' }]
@@ -138,7 +140,7 @@ fn invalid_grids_are_rejected_before_any_run() {
     let sandbox = sandbox("vary-errors");
     let many = (1..=40).map(|value| value.to_string()).collect::<Vec<_>>().join(",");
     for (arguments, expected) in [
-        ("--vary rate=1,fast", "s.toml:18:"),
+        ("--vary rate=1,fast", "s.toml:19:"),
         ("--vary cluster.workers=1,-2", "--vary cluster.workers=-2"),
         ("--vary rat=1,2", "[vars]"),
         ("--vary vars.other=1,2", "nothing uses"),

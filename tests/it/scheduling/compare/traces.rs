@@ -151,8 +151,8 @@ expect = [
 fn a_row_of_totals_gets_a_warning() {
     let sandbox = crate::support::sandbox::Sandbox::empty("totals-row");
     sandbox.copy_in(&root().join("tests/cases/traces"), ".");
-    assert!(sandbox.ok("run total-row.toml --json -", "").contains("\"totals_row\""));
-    assert_eq!(sandbox.run("run total-row.toml --strict", "").status, Some(1));
+    let run = sandbox.run("run total-row.toml --json -", "");
+    assert!(run.status == Some(1) && run.stdout.contains("\"totals_row\""));
     let warns = |scenario: &str| {
         let output = sandbox.run(&format!("check {scenario}"), "");
         assert_eq!(output.status, Some(0), "{}", output.stderr);
