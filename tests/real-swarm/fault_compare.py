@@ -54,7 +54,7 @@ def load_line(loop: Loop) -> str:
 
 def scenario(case: Case) -> str:
     zero = sim.FAULT_AT
-    text = f'format = 1\nname = "faults"\nties = "shuffled"\nduration = "{zero + case.seconds + LIMIT_SECONDS}s"\n'
+    text = f'format = 1\nname = "faults"\nstrict = false\nduration = "{zero + case.seconds + LIMIT_SECONDS}s"\n'
     text += f'[cluster]\nmanagers = {case.size[0]}\nworkers = {case.size[1]}\n[images.busybox]\npreloaded = "all"\n'
     steps = [(at - zero, "m1", line) for at, line in enumerate(case.setup, sim.SETUP_AT)]
     steps.append((0, "m1", "echo @@ start $(date +%s%N)"))

@@ -64,7 +64,7 @@ def step_table(seconds: int, host: str, line: str) -> str:
 def scenario(timeline: Timeline) -> str:
     """Each command prints its number, exit status and output on one line, because commands overlap."""
     duration = PULL_SECONDS + timeline["steps"][-1]["at"] + FINAL_SECONDS
-    text = f'format = 1\nname = "history"\nties = "shuffled"\nduration = "{duration}s"\n'
+    text = f'format = 1\nname = "history"\nstrict = false\nduration = "{duration}s"\n'
     text += f"[cluster]\nmanagers = {timeline['managers']}\nworkers = {timeline['workers']}\n"
     text += f'[images."{MISSING_IMAGE}"]\nmissing = true\n'
     for role in ("managers", "workers"):

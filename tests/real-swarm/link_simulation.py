@@ -57,7 +57,7 @@ def probe_steps(trial: Timeline) -> str:
 
 def scenario(trial: Trial, watch_seconds: int) -> str:
     repair = FAULT_AT + trial.seconds
-    text = f'format = 1\nname = "links"\nduration = "{repair + watch_seconds}s"\n'
+    text = f'format = 1\nname = "links"\nstrict = false\nties = "natural"\nduration = "{repair + watch_seconds}s"\n'
     text += f"[cluster]\nmanagers = {MANAGERS}\nworkers = {trial.workers}\n"
     text += '[images.busybox]\npreloaded = "all"\n'
     for at, (host, line) in enumerate(trial.setup(), SETUP_AT):

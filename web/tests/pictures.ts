@@ -20,7 +20,7 @@ export async function openCluster(
   await choose(
     page,
     "scene.toml",
-    `format = 1\nname = "scene"\nduration = "${at + 30}s"\n${cluster}${tables.join("")}`,
+    `format = 1\nname = "scene"\nties = "natural"\nduration = "${at + 30}s"\n${cluster}${tables.join("")}`,
   );
   await slider(page).focus();
   for (let second = 0; second < at; second += 10) await page.keyboard.press("PageUp");
