@@ -176,7 +176,7 @@ class Action(Repository):
     def test_the_github_template_begins_with_a_drill(self):
         job, _ = yaml.safe_load((ROOT / "ci-templates/github-actions.yml").read_text())["jobs"].values()
         inputs = job["steps"][1]["with"]
-        inputs["args"] += " --seeds 1..1"
+        inputs["args"] = "--seeds 1..1"
         for text, status in ((WEB, 0), (LOSES_DATA, 1)):
             self.create(self.repository, {"deploy/stack.yml": text})
             self.assertEqual(self.run_action(**inputs), status, self.log)
