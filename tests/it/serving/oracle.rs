@@ -284,6 +284,10 @@ impl Case<'_> {
     }
 }
 
+fn keeps_failing(failures: &[Period], end: Time) -> bool {
+    failures.last().is_some_and(|(_, to)| end - *to < Duration::from_secs(15))
+}
+
 fn check_drill(report: &Value, row: &Value, failures: &[Period], end: Time, tally: &mut Tally) {
     let outages = total_outages(failures);
     let total = outages.iter().fold(Duration::ZERO, |sum, (from, to)| sum + (*to - *from));
@@ -295,7 +299,7 @@ fn check_drill(report: &Value, row: &Value, failures: &[Period], end: Time, tall
     tally.add("drill's outage", agrees, format!("{row}, but {outages:?}"));
     let ids: Vec<&str> = report["findings"].as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap()).collect();
     let claims_outage = ids.iter().any(|id| id.ends_with("-serving"));
-    let keeps_failing = failures.last().is_some_and(|(_, to)| end - *to < Duration::from_secs(15));
+    let keeps_failing = keeps_failing(failures, end);
     let is_mentioned = report["results"].to_string().contains("down");
     let agrees =
         (!stays_down || !ids.is_empty()) && (!claims_outage || keeps_failing) && (is_mentioned || total <= TOLERANCE);
@@ -339,8 +343,7 @@ fn check(seed: u64, tally: &mut Tally) -> String {
     let session = case.run(&[], settled);
     let (_, some_fail) = truth(&session, Duration::from_secs(30));
     tally.check_moment(&session);
-    let subject = if some_fail { "drill of a failing stack" } else { "drill of a serving stack" };
-    tally.add(subject, report["passed"] != some_fail, format!("{} {}", report["findings"], report["caveats"]));
+    let mut lasts = false;
     // A load does not follow a redirect, so it cannot measure one that leads nowhere.
     if !stack.redirects()
         && let Some(row) = report["services"][stack.front].as_object().and_then(|rows| rows.values().next())
@@ -350,9 +353,18 @@ fn check(seed: u64, tally: &mut Tally) -> String {
         let length = INTERVAL * count as i64;
         let moments = [1 + random.below(25), 25 + random.below(75), 1 + random.below(count)];
         let failures = case.failures(session, SITE, count, &moments, tally);
-        check_drill(&report, row, &failures, Time::ZERO + settled + length, tally);
+        let end = Time::ZERO + settled + length;
+        check_drill(&report, row, &failures, end, tally);
         case.check_loads(&failures, length, tally);
+        // A bad release that nobody reverses does not fail a drill.
+        lasts = keeps_failing(&failures, end) && !experiment.name.starts_with("broken-update");
     }
+    let subject = if some_fail { "drill of a failing stack" } else { "drill of a serving stack" };
+    tally.add(
+        subject,
+        report["passed"] != (some_fail || lasts),
+        format!("{} {}", report["findings"], report["caveats"]),
+    );
     format!("== seed {seed}, {}\n{}{}", experiment.name, stack.yaml, stack.site)
 }
 
