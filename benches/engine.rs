@@ -180,7 +180,7 @@ fn send(net: &mut Net, rng: &mut SplitMix64, packets: usize) {
     for _ in 0..packets {
         let n = rng.next();
         let (a, b) = (HostId((n % 105) as u16), HostId((n >> 32) as u16 % 105));
-        divan::black_box(net.stream(Time::ZERO, a, b, 2377));
+        divan::black_box(net.segment(Time::ZERO, a, b, 2377));
     }
 }
 

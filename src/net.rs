@@ -333,10 +333,7 @@ impl Net {
     /// Sends a segment that its connection's [`Loss`] has spared. Segments between the same two hosts stay in order.
     /// For `port`, see [`Net::passable`].
     #[inline]
-    pub(crate) fn segment(&mut self, now: Time, a: HostId, b: HostId, port: u16) -> Transit {
-        if self.earlier_model.is_some() {
-            return self.stream(now, a, b, port);
-        }
+    pub fn segment(&mut self, now: Time, a: HostId, b: HostId, port: u16) -> Transit {
         if !self.passable(a, b, port) {
             return Transit::Vanishes;
         }
@@ -344,9 +341,11 @@ impl Net {
             return Transit::Arrives(now + LOOPBACK);
         }
         let spec = self.links.get(a, b);
+        let has_earlier_model = self.earlier_model.is_some();
         let link = self.link_state(a, b);
         let counter = link.next_counter();
-        Transit::Arrives(link.arrival(now, counter, &spec))
+        let sent = if has_earlier_model { earlier_model::retransmit(link, now, counter, &spec) } else { Some(now) };
+        sent.map_or(Transit::Vanishes, |sent| Transit::Arrives(link.arrival(sent, counter, &spec)))
     }
 
     /// The time by which the packets in flight from `a` to `b` arrive at the link's present speed. The caller must bring

@@ -1,10 +1,10 @@
-//! Links as earlier models had them, for stored work and for callers of [`Net::stream`].
+//! Links as earlier models had them, for stored work.
 //!
 //! Those before 1.10 drew every retransmission of a segment when it was sent, and held up all later ones between the
 //! same hosts.
 
 use super::wire::occurs;
-use super::{HostId, LOOPBACK, LinkSpec, MAX_RTO, MIN_RTO, Net, Quality, Transit};
+use super::{LinkSpec, LinkState, MAX_RTO, MIN_RTO, Net, Quality};
 use crate::engine::Time;
 
 /// Linux's `tcp_retries2`.
@@ -52,31 +52,19 @@ impl Net {
     pub(crate) fn depends_on_model(&self) -> bool {
         !self.links.were_always_ideal()
     }
+}
 
-    /// Sends a segment on the ordered byte stream from `a` to `b` and returns its outcome.
-    ///
-    /// Loss causes retransmission after 200 ms, 400 ms, 800 ms and so on, and the segment is dropped only after Linux's
-    /// fifteen retries. All of them are drawn now, whereas a world draws each when it is due. Segments between the same
-    /// two hosts stay in order. Loopback always takes 20 µs. For `port`, see [`Net::passable`].
-    pub fn stream(&mut self, now: Time, a: HostId, b: HostId, port: u16) -> Transit {
-        if !self.passable(a, b, port) {
-            return Transit::Vanishes;
+/// When the transmission of a segment that gets through is sent. Loss causes a retransmission after 200 ms, 400 ms, 800 ms
+/// and so on, and the segment is dropped after Linux's fifteen retries.
+pub(super) fn retransmit(link: &LinkState, now: Time, counter: u64, spec: &LinkSpec) -> Option<Time> {
+    let mut sent = now;
+    let mut timeout = MIN_RTO;
+    for attempt in 0..=RETRIES {
+        if !occurs(&link.key, counter + 1 + attempt, spec.loss_per_million) {
+            return Some(sent);
         }
-        if a == b {
-            return Transit::Arrives(now + LOOPBACK);
-        }
-        let spec = self.links.get(a, b);
-        let link = self.link_state(a, b);
-        let counter = link.next_counter();
-        let mut sent = now;
-        let mut timeout = MIN_RTO;
-        for attempt in 0..=RETRIES {
-            if !occurs(&link.key, counter + 1 + attempt, spec.loss_per_million) {
-                return Transit::Arrives(link.arrival(sent, counter, &spec));
-            }
-            sent += timeout;
-            timeout = (timeout * 2).min(MAX_RTO);
-        }
-        Transit::Vanishes
+        sent += timeout;
+        timeout = (timeout * 2).min(MAX_RTO);
     }
+    None
 }

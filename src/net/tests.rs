@@ -42,7 +42,7 @@ proptest! {
         let (mut now, mut last) = (Time::ZERO, Time::MIN);
         for gap in gaps {
             now += Duration::from_micros(gap);
-            let at = arrival(net.stream(now, A, B, PORT));
+            let at = arrival(net.segment(now, A, B, PORT));
             prop_assert!(at >= last && at >= now + Duration::from_millis(1));
             last = at;
         }
@@ -74,8 +74,8 @@ fn latency_lies_between_its_bounds_and_follows_the_seed() {
     let mut seen = Vec::new();
     for i in 0..1_000 {
         let now = micros(i * 10_000);
-        let at = arrival(same.0.stream(now, A, B, PORT));
-        assert_eq!(at, arrival(same.1.stream(now, A, B, PORT)));
+        let at = arrival(same.0.segment(now, A, B, PORT));
+        assert_eq!(at, arrival(same.1.segment(now, A, B, PORT)));
         assert!(at - now >= Duration::from_micros(1_000) && at - now < Duration::from_micros(1_200));
         seen.push(at - now);
     }
@@ -90,11 +90,11 @@ fn links_are_independent() {
         (0..100)
             .map(|i| {
                 if extra {
-                    net.stream(micros(i), A, C, PORT);
-                    net.stream(micros(i), B, A, PORT);
+                    net.segment(micros(i), A, C, PORT);
+                    net.segment(micros(i), B, A, PORT);
                     net.datagram(micros(i), A, B, PORT);
                 }
-                net.stream(micros(i * 1_000_000), A, B, PORT)
+                net.segment(micros(i * 1_000_000), A, B, PORT)
             })
             .collect::<Vec<_>>()
     };
@@ -102,12 +102,17 @@ fn links_are_independent() {
 }
 
 #[test]
-fn loss_on_a_stream_is_retransmission() {
+fn loss_was_retransmission_in_earlier_models() {
+    let net = |spec| {
+        let mut net = net(spec);
+        net.use_earlier_model(false);
+        net
+    };
     let (mut clean, mut lossy) = (net(spec(1_000, 200, 0, 0)), net(spec(1_000, 200, 100_000, 0)));
     let mut late = [0; 4];
     for i in 0..10_000 {
         let now = micros(i * 60_000_000);
-        let delay = arrival(lossy.stream(now, A, B, PORT)) - arrival(clean.stream(now, A, B, PORT));
+        let delay = arrival(lossy.segment(now, A, B, PORT)) - arrival(clean.segment(now, A, B, PORT));
         let k = [0, 200, 600, 1_400].iter().position(|ms| delay == Duration::from_millis(*ms));
         if let Some(k) = k {
             late[k] += 1;
@@ -116,7 +121,7 @@ fn loss_on_a_stream_is_retransmission() {
     // One in ten is lost each time: about 9,000, 900, 90, 9.
     assert!((8_850..9_150).contains(&late[0]) && (800..1_000).contains(&late[1]), "{late:?}");
     assert!((50..135).contains(&late[2]) && late.iter().sum::<i32>() >= 9_990, "{late:?}");
-    assert_eq!(net(spec(1_000, 0, 1_000_000, 0)).stream(Time::ZERO, A, B, PORT), Transit::Vanishes);
+    assert_eq!(net(spec(1_000, 0, 1_000_000, 0)).segment(Time::ZERO, A, B, PORT), Transit::Vanishes);
 }
 
 #[test]
@@ -142,10 +147,10 @@ fn loopback_ignores_link_faults() {
     let mut net = net(spec(1_000, 200, 1_000_000, 0));
     net.partition(&[vec![A], vec![B, C]]);
     net.block_port(A, PORT);
-    assert_eq!(net.stream(Time::ZERO, A, A, PORT), Transit::Arrives(micros(20)));
+    assert_eq!(net.segment(Time::ZERO, A, A, PORT), Transit::Arrives(micros(20)));
     assert_eq!(net.datagram(Time::ZERO, A, A, PORT), Datagram::Arrives(micros(20)));
     net.set_host(A, HostState::Off);
-    assert_eq!(net.stream(Time::ZERO, A, A, PORT), Transit::Vanishes);
+    assert_eq!(net.segment(Time::ZERO, A, A, PORT), Transit::Vanishes);
 }
 
 #[test]
@@ -153,9 +158,9 @@ fn a_cut_is_one_way() {
     let mut net = net(spec(1_000, 0, 0, 0));
     net.cut(A, B);
     assert_eq!(net.cuts(), [(A, B)]);
-    assert_eq!(net.stream(Time::ZERO, A, B, PORT), Transit::Vanishes);
+    assert_eq!(net.segment(Time::ZERO, A, B, PORT), Transit::Vanishes);
     assert_eq!(net.datagram(Time::ZERO, A, B, PORT), Datagram::Lost);
-    assert_eq!(net.stream(Time::ZERO, B, A, PORT), Transit::Arrives(micros(1_000)));
+    assert_eq!(net.segment(Time::ZERO, B, A, PORT), Transit::Arrives(micros(1_000)));
     net.heal_between(B, A);
     assert!(net.passable(A, B, PORT));
     net.cut(C, A);
@@ -201,11 +206,11 @@ fn a_closed_port_refuses_requests_and_lets_replies_pass() {
 fn a_link_can_differ_and_be_reset() {
     let mut net = net(spec(1_000, 0, 0, 0));
     net.set_link(A, B, spec(200_000, 0, 0, 0));
-    assert_eq!(net.stream(Time::ZERO, B, A, PORT), Transit::Arrives(micros(200_000)));
+    assert_eq!(net.segment(Time::ZERO, B, A, PORT), Transit::Arrives(micros(200_000)));
     net.reset_link(B, A);
     // The link is faster now, but a segment cannot overtake those in flight.
-    assert_eq!(net.stream(Time::ZERO, B, A, PORT), Transit::Arrives(micros(200_000)));
-    assert_eq!(net.stream(Time::ZERO, A, B, PORT), Transit::Arrives(micros(1_000)));
+    assert_eq!(net.segment(Time::ZERO, B, A, PORT), Transit::Arrives(micros(200_000)));
+    assert_eq!(net.segment(Time::ZERO, A, B, PORT), Transit::Arrives(micros(1_000)));
 }
 
 #[test]
@@ -267,8 +272,8 @@ fn address_lookup_works_in_both_directions() {
 fn clone_is_independent() {
     let mut net = net(spec(1_000, 200, 0, 0));
     let copy = net.clone();
-    let first = net.stream(Time::ZERO, A, B, PORT);
+    let first = net.segment(Time::ZERO, A, B, PORT);
     net.cut(A, B);
     let mut copy = copy;
-    assert_eq!(copy.stream(Time::ZERO, A, B, PORT), first);
+    assert_eq!(copy.segment(Time::ZERO, A, B, PORT), first);
 }
