@@ -185,7 +185,9 @@ struct Size {
 impl Size {
     /// One node can take all tasks at once, so no placement and no lost node makes a guessed size a finding.
     fn fitting(services: &[&Service]) -> Self {
-        let (mut nano_cpus, mut bytes, mut highest_cpu_limit) = (0_i64, 0_i64, 0);
+        let mut nano_cpus = 0_i64;
+        let mut bytes = 0_i64;
+        let mut highest_cpu_limit = 0;
         let mut generic: BTreeMap<&str, i64> = BTreeMap::new();
         for service in services {
             let Some(resources) = &service.spec.task_template.resources else { continue };

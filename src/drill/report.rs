@@ -90,7 +90,8 @@ impl Entry {
             self.evidence.as_ref().map_or((None, &[][..]), |it| (it.result.as_ref(), it.kinds.as_slice()));
         self.advice = advice::of(drill, &self.finding, result, kinds);
         let service = drill.stack.services.iter().find(|it| it.name == self.finding.service);
-        let rejection = service.and_then(|it| it.rejection.as_ref()).filter(|_| self.finding.id == "not-converged");
+        let rejection =
+            if self.finding.id == "not-converged" { service.and_then(|it| it.rejection.as_ref()) } else { None };
         let own_path = || format!("services.{}.{}", self.finding.service, self.advice.key);
         (self.file, self.line) = drill.stack.source.find(&rejection.map_or_else(own_path, |it| it.path.clone()));
     }

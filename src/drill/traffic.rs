@@ -21,8 +21,8 @@ impl Service {
         self.port = ranked.first().map(|check| check.port);
         self.streams.clear();
         let mut reached = BTreeSet::new();
-        for check in ranked {
-            let Some(route) = check.traffic.clone().filter(|_| !check.has_mixed_statuses()) else { continue };
+        for check in ranked.iter().filter(|check| !check.has_mixed_statuses()) {
+            let Some(route) = check.traffic.clone() else { continue };
             let backends = if check.is_bypassed { Vec::new() } else { check.backends.clone() };
             let mut step = format!("traffic-{}", self.name);
             if !self.streams.is_empty() {

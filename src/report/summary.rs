@@ -385,11 +385,11 @@ impl Summary {
         let judge = |rule: &SweepRule| {
             let check = rule.check(&runs);
             let is_decided = !self.is_sweep && runs.iter().any(|run| rule.verdict_of_run(*run).is_some());
-            let (status, message) = match (skipped.filter(|_| !is_decided), check.passed) {
-                (Some(reason), _) => (Status::Skipped, format!("{} ({reason})", check.detail)),
-                (None, Some(true)) => (Status::Passed, check.detail),
-                (None, Some(false)) => (Status::Failure, check.detail),
-                (None, None) => (Status::Error, check.detail),
+            let (status, message) = match (skipped, check.passed) {
+                (Some(reason), _) if !is_decided => (Status::Skipped, format!("{} ({reason})", check.detail)),
+                (_, Some(true)) => (Status::Passed, check.detail),
+                (_, Some(false)) => (Status::Failure, check.detail),
+                (_, None) => (Status::Error, check.detail),
             };
             let details = format!("source:  {}", self.location(check.line));
             CheckResult::new(check.name, check.line, status, message, details)

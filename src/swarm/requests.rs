@@ -65,7 +65,10 @@ impl RequestDetails {
 
     /// The path that a server other than a proxy looks up. A sender that accepts a 404 needs none but `/`.
     pub(crate) fn server_path(&self) -> &str {
-        self.proxy_path.as_deref().filter(|_| self.criterion != Criterion::ServiceWorks).unwrap_or("/")
+        match &self.proxy_path {
+            Some(path) if self.criterion != Criterion::ServiceWorks => path,
+            _ => "/",
+        }
     }
 
     /// The request of a load or a probe that has these details.

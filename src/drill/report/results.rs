@@ -118,7 +118,8 @@ impl Outcome {
 
     fn to_json(&self, end: Option<End>) -> Value {
         let seconds = self.effect.outage().map(|outage| outage.as_millis() as f64 / 1e3);
-        let (effect, until) = (self.effect.names().0, end.map(|end| end.names().0));
+        let effect = self.effect.names().0;
+        let until = end.map(|end| end.names().0);
         json!({ "service": self.service, "effect": effect, "seconds": seconds, "cause": self.cause, "until": until })
     }
 }

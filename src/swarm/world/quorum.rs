@@ -42,7 +42,7 @@ impl<'a> RaftMember<'a> {
 
     /// The manager that runs this member, even if it is paused.
     pub(crate) fn manager(self) -> Option<&'a Manager> {
-        self.host.manager.as_ref().filter(|_| self.has_log())
+        if self.has_log() { self.host.manager.as_ref() } else { None }
     }
 
     pub(crate) fn is_up(self) -> bool {
