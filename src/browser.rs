@@ -18,7 +18,7 @@ use crate::embedded::Embedded;
 use crate::i18n::Locale;
 use crate::lesson::Claim;
 use crate::session::Recording;
-use crate::session::folder::confidential::NAMED_FILES;
+use crate::session::folder::NAMED_FILES;
 use crate::session::folder::name_list;
 use crate::store::{Autosave, LocalStorage, Store};
 use content::list_scenarios;
@@ -107,7 +107,7 @@ impl Browser {
             }
             Request::Examine(files) => Reply::Examine(dropped::examine(files, self.locale)),
             Request::Confidential(text) => {
-                let files = Recording::parse(&text).map(|recording| recording.confidential_files()).unwrap_or_default();
+                let files = Recording::parse(&text).map(|recording| recording.confidential_parts()).unwrap_or_default();
                 Reply::Confidential(name_list(&files, NAMED_FILES).map(|list| list.render(self.locale)))
             }
             Request::Menu(subject) => Reply::Menu(self.running()?.lab.menu_of(&subject)),

@@ -3,7 +3,9 @@
 /// Prints text that contains our own terminal escape sequences. Unlike `print!`, it tolerates a closed pipe (`| head`).
 macro_rules! out_styled {
     ($($text:tt)*) => {{
-        $crate::command::stdout::write($crate::command::github::escape_workflow_commands(&format!($($text)*)).as_bytes());
+        let text = format!($($text)*);
+        let text = $crate::command::masking::mask(&text);
+        $crate::command::stdout::write($crate::command::github::escape_workflow_commands(&text).as_bytes());
     }};
 }
 /// Prints with control characters escaped, because names and labels may come from someone else's file.
@@ -19,7 +21,7 @@ macro_rules! outln {
 macro_rules! err {
     ($($text:tt)*) => {{
         use std::io::Write as _;
-        let text = $crate::command::printable(&format!($($text)*));
+        let text = $crate::command::printable(&$crate::command::masking::mask(&format!($($text)*)));
         let _ = std::io::stderr().write_all($crate::command::github::escape_workflow_commands(&text).as_bytes());
     }};
 }
@@ -47,6 +49,7 @@ mod input;
 mod learn;
 mod lesson;
 mod man;
+mod masking;
 mod menu;
 mod merge;
 mod new;

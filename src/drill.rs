@@ -11,7 +11,6 @@ mod changes;
 mod clients;
 mod cluster;
 mod completeness;
-mod credentials;
 mod data;
 mod dependants;
 mod diagnoses;
@@ -49,6 +48,7 @@ pub(crate) use source::locate_error;
 #[cfg(feature = "native")]
 pub(crate) use {completeness::reason_to_skip, findings::Impact, report::bundle::Bundle};
 
+use crate::confidential::ConfidentialValues;
 use baseline::Baseline;
 use cluster::Cluster;
 use stack::Stack;
@@ -101,6 +101,8 @@ pub struct Drill {
     untested: BTreeSet<untested::Untested>,
     /// The services that do not converge, each with the cause if its containers show one.
     failed: BTreeMap<String, Option<String>>,
+    /// What has been replaced in the stack. Its reports also quote the original files.
+    pub(crate) confidential: ConfidentialValues,
 }
 
 impl Drill {
@@ -120,7 +122,7 @@ impl Drill {
         };
         let mut stand_ins = BTreeMap::new();
         // Each round adds a stand-in, until the stack needs no more.
-        let (mut stack, previous, cluster, mut baseline, old_baseline, mut assumptions) = loop {
+        let (mut stack, previous, cluster, mut baseline, old_baseline, loader) = loop {
             let mut loader = stack::Loader::new(options, read);
             loader.stand_ins.clone_from(&stand_ins);
             if let Some(cluster) = &fixed {
@@ -139,9 +141,10 @@ impl Drill {
             if baselines().any(|(_, it)| !it.stand_ins.is_empty()) {
                 baselines().for_each(|(label, it)| stand_ins.entry(label).or_default().extend(it.stand_ins.clone()));
             } else {
-                break (stack, previous, cluster, baseline, old, loader.assumptions);
+                break (stack, previous, cluster, baseline, old, loader);
             }
         };
+        let mut assumptions = loader.assumptions;
         assumptions.extend(cluster.assumptions.iter().chain(&baseline.assumptions).cloned());
         for service in &mut stack.services {
             if let Some(profile) = baseline.profiles.iter().find(|profile| profile.service.name == service.name) {
@@ -185,6 +188,7 @@ impl Drill {
             baseline_findings,
             untested,
             failed,
+            confidential: loader.redactor.values,
         })
     }
 
@@ -220,19 +224,7 @@ impl Drill {
         files
     }
 
-    /// The services whose command or health check seems to have a credential, by the path of their stack in [`Self::files`].
-    pub(crate) fn credentials_in_commands(&self) -> BTreeMap<String, Vec<&str>> {
-        let mut found: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-        for stack in [&self.stack].into_iter().chain(&self.previous) {
-            let file = stack.deploy_command.split(' ').find(|word| stack.files.contains_key(*word)).unwrap_or_default();
-            for service in stack.services.iter().filter(|service| credentials::are_in_commands(service)) {
-                found.entry(file.to_owned()).or_default().push(&service.name);
-            }
-        }
-        found
-    }
-
-    /// The original paths of the configs among [`Self::files`] that have their real content, by their paths there.
+    /// The original paths of the configs among [`Self::files`] that are copies of real files, by their paths there.
     pub(crate) fn copied_configs(&self) -> BTreeMap<String, String> {
         let mut files = self.stack.copied_configs.clone();
         files.extend(self.previous.iter().flat_map(|old| old.copied_configs.clone()));

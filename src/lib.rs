@@ -39,6 +39,7 @@ mod args;
 mod browser;
 #[cfg(feature = "native")]
 mod command;
+mod confidential;
 mod docker;
 mod drill;
 mod embedded;

@@ -353,6 +353,13 @@ pub trait View {
     fn as_world(&self) -> Option<&World> {
         None
     }
+    /// The content for a value of a container's `files`, which has only the placeholder of a withheld file.
+    fn file_content(&self, stored: Text) -> Result<Text, String> {
+        match self.as_world() {
+            Some(world) => world::file_content(world, stored),
+            None => Ok(stored),
+        }
+    }
     /// The world whose leader reports this view's services, nodes and tasks. A lesson leaves out stray swarms.
     fn reported_world(&self) -> Option<Cow<'_, World>> {
         self.as_world().map(Cow::Borrowed)

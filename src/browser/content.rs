@@ -40,14 +40,12 @@ pub fn scenario(name: &str, files: Option<Sources>, embedded: &Embedded) -> Resu
     let read = |name: &str| files.get(name.trim_start_matches("./")).cloned().ok_or_else(|| missing.to_owned());
     let mut plan = Scenario::parse_with(&path, text, &[], &read)
         .map_err(|errors| Problem::new("bad_scenario", errors.render()))?;
-    for (on_host, local) in std::mem::take(&mut plan.files) {
-        let found = lookup(&files, &local);
-        if found.is_empty() {
-            return Err(Problem::new("bad_scenario", format!("{path}: {local} {missing}")));
-        }
-        for (name, text) in found {
-            plan.files.insert(if name.is_empty() { on_host.clone() } else { format!("{on_host}/{name}") }, text);
-        }
-    }
+    let read_entry = |local: &str| {
+        let suffixed = |(name, text): (String, String)| (if name.is_empty() { name } else { format!("/{name}") }, text);
+        let found = Vec::from_iter(lookup(&files, local).into_iter().map(suffixed));
+        if found.is_empty() { Err(missing.to_owned()) } else { Ok(found) }
+    };
+    let read = plan.read_files(read_entry, |_| false);
+    read.map_err(|problem| Problem::new("bad_scenario", format!("{path}: {}", problem.message)))?;
     Ok(plan)
 }

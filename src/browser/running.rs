@@ -8,7 +8,7 @@ use crate::docker::TERMINAL;
 use crate::engine::Time;
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::{LessonPresenter, Phase};
-use crate::session::folder::confidential::NAMED_FILES;
+use crate::session::folder::NAMED_FILES;
 use crate::session::folder::pack::{Member, Withheld, pack, unpack};
 use crate::session::folder::{name_list, split};
 use crate::session::{Export, Session};

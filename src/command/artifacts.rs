@@ -4,9 +4,8 @@ use super::output;
 use super::workers::catch_panic;
 use crate::report::{RunReport, Summary, shell_word, trace_lines};
 use crate::scenario::run::RunOptions;
-use crate::scenario::shrink::shrink;
+use crate::scenario::shrink::{CopiedFile, shrink};
 use crate::scenario::{Override, Scenario};
-use crate::session::folder::confidential::confidential_texts;
 use crate::session::path::retry_rename;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -108,19 +107,23 @@ pub fn write_shrunk(folder: &Path, plan: &Scenario, summary: &mut Summary, cance
         }
     };
     let path = folder.join(format!("{}.min.toml", plan.name));
-    let source = super::scenarios::find(Path::new(&plan.path));
-    let mut guarded = source.map(|source| source.private_texts()).unwrap_or_default();
-    guarded.extend(confidential_texts(&plan.files).into_iter().map(|path| plan.files[path].clone()));
-    let mut confidential = Vec::new();
-    for (name, content) in &shrunk.files {
-        let is_confidential = guarded.contains(content);
-        write_keeping_old(&folder.join(name), content, is_confidential)?;
-        confidential.extend(is_confidential.then(|| name.clone()));
+    let scenario_folder = Path::new(&plan.path).parent().unwrap_or(Path::new("."));
+    let mut hidden = Vec::new();
+    for file in &shrunk.files {
+        let Some(content) = &file.content else { continue };
+        // It may hold more than the values that were recognised.
+        let is_hidden = super::folder::is_hidden(scenario_folder, &file.original);
+        write_keeping_old(&folder.join(&file.path), content, is_hidden)?;
+        hidden.extend(is_hidden.then(|| file.path.clone()));
     }
-    output::warn_of_confidential(folder, &confidential);
+    output::warn_of_confidential(folder, &hidden);
     write_keeping_old(&path, &shrunk.text, false)?;
     let early = if shrunk.complete { "" } else { ", stopped early" };
     errln!("  check:   {}\n  result:  {shrunk} ({} runs{early})", shrunk.check, shrunk.runs);
+    for CopiedFile { path, original, .. } in shrunk.files.iter().filter(|file| file.content.is_none()) {
+        let copy = shell_word(&folder.join(path).to_string_lossy());
+        errln!("  omitted: {original}, because the failure depends on a confidential value in it; copy it to {copy}");
+    }
     errln!("  replay:  swarmlab run {} --seed {seed}", shell_word(&path.to_string_lossy()));
     summary.shrunk = Some(shrunk.text);
     Some(())

@@ -21,7 +21,9 @@ pub fn author(command: &LessonCommand) -> u8 {
             let read = read_text(recording, MAX_RECORDING_BYTES as u64)
                 .and_then(|text| Recording::parse(&text).map_err(|error| error.to_string()))
                 .and_then(|recording| {
-                    Ok((draft::Draft::of_recording(&recording, id)?, recording.confidential_files()))
+                    let mut draft = draft::Draft::of_recording(&recording, id)?;
+                    draft.text = recording.confidential_values().with_placeholders(&draft.text).into_owned();
+                    Ok((draft, recording.confidential_parts()))
                 });
             match read {
                 Ok((draft, confidential)) => {

@@ -11,7 +11,6 @@ use super::workers::{INTERRUPTED, Next, Workers};
 use crate::args::{DrillArgs, PlayArgs};
 use crate::drill::{Bundle, Drill, Experiment, Listing, Measurement, Options, Report, locate_error};
 use crate::report::ci::Checkout;
-use crate::session::folder::confidential::looks_confidential;
 use crate::session::folder::split;
 use inputs::Inputs;
 use patch::Base;
@@ -19,8 +18,6 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 const MAX_RUNS: usize = 1_000_000;
-/// With these, a proxy's configuration may hold a token or a password hash.
-const CREDENTIAL_WORDS: [&str; 4] = ["api-key", "authorization", "basicauth", "bearer "];
 
 pub fn drill(args: &DrillArgs) -> u8 {
     let (checkout, inputs) = match github::checkout().and_then(|checkout| Ok((checkout, Inputs::new(args)?))) {
@@ -67,7 +64,7 @@ fn takes_stdout(args: &DrillArgs) -> bool {
 
 fn try_drill(args: &DrillArgs, checkout: &Checkout, inputs: &Inputs) -> Result<u8, String> {
     let options = options(args, checkout);
-    let mut drill = Drill::prepare(&options, &|path| inputs.read(path))?;
+    let mut drill = prepare(&options, inputs)?;
     if let Some(name) = &args.play {
         return play(&drill, name, args.seed);
     }
@@ -194,28 +191,16 @@ fn unknown_experiment(drill: &Drill, name: &str) -> String {
     format!("there is no experiment `{name}`; this drill has {}", names.join(", "))
 }
 
-fn has_credential(config: &str) -> bool {
-    let mut authorities = config.split("://").skip(1).filter_map(|rest| rest.split(['/', ' ', '\n']).next());
-    authorities.any(|it| it.contains('@')) || CREDENTIAL_WORDS.iter().any(|word| config.to_lowercase().contains(word))
+/// The names of the configs that their owner hides from others, by their paths among a drill's files. Whatever in them is
+/// not recognised as a credential has to stay, because the simulation may depend on it.
+pub(super) fn hidden_configs(drill: &Drill) -> BTreeMap<String, String> {
+    let hidden = drill.copied_configs().into_iter().filter(|(_, path)| super::folder::is_hidden(Path::new("."), path));
+    hidden.map(|(copy, path)| (copy, split(&path).1.to_owned())).collect()
 }
 
-/// What is confidential among a drill's files, by their paths there: the original name of a config, or some commands.
-pub(super) fn confidential_configs(drill: &Drill) -> BTreeMap<String, String> {
-    let files = drill.files();
-    let mut names = BTreeMap::new();
-    for (file, services) in drill.credentials_in_commands() {
-        names.insert(file, format!("a credential in the command or health check of {}", services.join(", ")));
-    }
-    for (copy, original) in drill.copied_configs() {
-        let content = files.get(&copy).map_or("", String::as_str);
-        if has_credential(content)
-            || looks_confidential(&original, content.as_bytes())
-            || super::folder::is_private(Path::new("."), &original)
-        {
-            names.insert(copy, split(&original).1.to_owned());
-        }
-    }
-    names
+/// Loads a stack, and masks its confidential values from then on.
+fn prepare(options: &Options, inputs: &Inputs) -> Result<Drill, String> {
+    Drill::prepare(options, &|path| inputs.read(path)).inspect(|drill| super::masking::add(&drill.confidential))
 }
 
 /// Keeps a file that `text` is about to replace, because the user may have edited it. Returns the backup.
@@ -228,7 +213,7 @@ fn back_up_unless_equal(path: &Path, text: &str) -> Result<Option<PathBuf>, Stri
 /// Writes the scenarios, with a backup of each file that had other content.
 fn export(drill: &Drill, folder: &Path, inputs: &[PathBuf]) -> Result<(), String> {
     let inputs: Vec<PathBuf> = inputs.iter().filter_map(|path| path.canonicalize().ok()).collect();
-    let confidential = confidential_configs(drill);
+    let confidential = hidden_configs(drill);
     for (name, text) in drill.files() {
         let is_confidential = confidential.contains_key(&name);
         let path = folder.join(name);

@@ -41,12 +41,12 @@ fn rules_above(path: &Path) -> (IgnoreRules, &Path) {
     (rules, top)
 }
 
-/// Whether only its owner may read the file `name` in a folder that the user has named, or Git ignores it.
-pub fn is_private(folder: &Path, name: &str) -> bool {
+/// Whether Git ignores the file `name` in a folder that the user has named, or others may read the folder but not the file.
+pub fn is_hidden(folder: &Path, name: &str) -> bool {
     let Ok(folder) = Path::new(".").join(folder).canonicalize() else { return false };
     let Ok(file) = folder.join(name).canonicalize() else { return false };
     #[cfg(unix)]
-    if file.metadata().is_ok_and(|it| std::os::unix::fs::MetadataExt::mode(&it) & 0o044 == 0) {
+    if is_for_owner(&file) && !is_for_owner(&folder) {
         return true;
     }
     let (mut rules, mut root) = rules_above(&file);
@@ -55,6 +55,11 @@ pub fn is_private(folder: &Path, name: &str) -> bool {
         root = &folder;
     }
     rules.ignored_part(relative(root, &file).trim_end_matches('/')).is_some()
+}
+
+#[cfg(unix)]
+fn is_for_owner(path: &Path) -> bool {
+    path.metadata().is_ok_and(|it| std::os::unix::fs::MetadataExt::mode(&it) & 0o044 == 0)
 }
 
 impl Source for RealFolder {

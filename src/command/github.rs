@@ -3,6 +3,7 @@
 //! It accepts `::` at the start of a line, after any spaces, and `##[` anywhere. See `TryParseV2` and `TryParse` in
 //! `src/Runner.Common/ActionCommand.cs` of <https://github.com/actions/runner>.
 
+use super::masking::mask;
 use super::output::portable;
 use crate::report::ci::Checkout;
 use crate::scenario::sweep::digest;
@@ -30,8 +31,8 @@ pub fn annotate(commands: &dyn Fn(&Checkout) -> String, on_stderr: bool) {
         return;
     }
     match checkout() {
-        Ok(checkout) if on_stderr => drop(std::io::stderr().write_all(commands(&checkout).as_bytes())),
-        Ok(checkout) => super::stdout::write(commands(&checkout).as_bytes()),
+        Ok(checkout) if on_stderr => drop(std::io::stderr().write_all(mask(&commands(&checkout)).as_bytes())),
+        Ok(checkout) => super::stdout::write(mask(&commands(&checkout)).as_bytes()),
         Err(problem) => errln!("warning: there are no annotations: {problem}"),
     }
 }
@@ -42,7 +43,7 @@ pub fn summarise(markdown: &dyn Fn() -> String) {
         return;
     };
     let file = std::fs::File::options().create(true).append(true).open(&path);
-    if let Err(error) = file.and_then(|mut file| file.write_all(markdown().as_bytes())) {
+    if let Err(error) = file.and_then(|mut file| file.write_all(mask(&markdown()).as_bytes())) {
         errln!("warning: the step summary {} {}", path.display(), super::output::write_error(error));
     }
 }

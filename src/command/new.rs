@@ -6,7 +6,7 @@ use super::scenarios::{Source, is_recording_file, names};
 use crate::args::NewArgs;
 use crate::scenario::{Scenario, write};
 use crate::session::Session;
-use crate::session::folder::confidential::confidential_texts;
+use crate::session::folder::confidential::looks_confidential;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -16,7 +16,10 @@ const STARTER: &str = include_str!("new/starter.toml");
 struct NewFile {
     path: PathBuf,
     text: String,
-    is_confidential: bool,
+    /// Whether confidential values have been replaced.
+    has_placeholders: bool,
+    /// What it may still hold that is confidential.
+    confidential: Vec<String>,
 }
 
 /// Returns 0, or 2 if the scenario cannot be created.
@@ -47,27 +50,28 @@ fn create(path: &Path, from: Option<&Path>) -> Result<(), String> {
     }
     let files = match from {
         Some(from) if is_recording_file(from) => {
-            let text = from_recording(from, &name).map_err(|problem| format!("{}: {problem}", from.display()))?;
-            vec![NewFile { path: path.to_owned(), text, is_confidential: false }]
+            let converted = from_recording(from, &name);
+            let (text, confidential) = converted.map_err(|problem| format!("{}: {problem}", from.display()))?;
+            vec![NewFile { path: path.to_owned(), text, has_placeholders: false, confidential }]
         }
         _ => copies(path, &name, from)?,
     };
     if let Some(taken) = files.iter().map(|file| &file.path).find(|path| path.symlink_metadata().is_ok()) {
         return Err(format!("{}: already exists; choose another name or folder", taken.display()));
     }
-    for NewFile { path, text, is_confidential } in &files {
+    for NewFile { path, text, has_placeholders, confidential } in &files {
         output::create_parent(path)
-            .and_then(|()| output::replace_guarded(path, text, *is_confidential))
+            .and_then(|()| output::replace_guarded(path, text, !confidential.is_empty()))
             .map_err(|problem| format!("{}: {problem}", path.display()))?;
-        outln!("Created {}", path.display());
+        let remark = if *has_placeholders { ", with placeholders for its confidential values" } else { "" };
+        outln!("Created {}{remark}", path.display());
     }
-    let confidential = files.iter().filter(|file| file.is_confidential).map(|file| file.path.display().to_string());
-    output::warn_of_confidential(path, &Vec::from_iter(confidential));
+    output::warn_of_confidential(path, &Vec::from_iter(files.into_iter().flat_map(|file| file.confidential)));
     Ok(())
 }
 
-/// The scenario that `save NAME.toml` writes in the recorded lab.
-fn from_recording(path: &Path, name: &str) -> Result<String, String> {
+/// The scenario that `save NAME.toml` writes in the recorded lab, and its commands that may be confidential.
+fn from_recording(path: &Path, name: &str) -> Result<(String, Vec<String>), String> {
     let replayed = Session::replay(&read_recording(path)?).map_err(|error| error.to_string())?;
     if let Some(warning) = replayed.warning {
         errln!("swarmlab: {warning}");
@@ -75,7 +79,7 @@ fn from_recording(path: &Path, name: &str) -> Result<String, String> {
     let recording = replayed.session.recording();
     let text = write::convert(&recording, name)?;
     super::project::print_notes(&write::seed_notices(&recording));
-    Ok(text)
+    Ok((text, recording.confidential_parts()))
 }
 
 /// A copy of a scenario or of the starter, and of each file that the copy lacks.
@@ -89,20 +93,23 @@ fn copies(path: &Path, name: &str, from: Option<&Path>) -> Result<Vec<NewFile>, 
         traces.borrow_mut().insert(name.to_owned());
         source.as_ref().ok_or("is not built in")?.trace(name)
     };
-    let plan = Scenario::parse_with(&shown, &text, &[], &read_trace).map_err(|errors| errors.render())?;
-    let mut files = vec![NewFile { path: path.to_owned(), text, is_confidential: false }];
+    let mut plan = Scenario::parse_with(&shown, &text, &[], &read_trace).map_err(|errors| errors.render())?;
+    let mut files = vec![NewFile { path: path.to_owned(), text, has_placeholders: false, confidential: Vec::new() }];
     let Some(source) = &source else { return Ok(files) };
     let mut texts = BTreeMap::new();
     for local in plan.files.values().chain(&traces.take()) {
         let found = source.files(local).map_err(|problem| format!("{local}: {problem}"))?;
         texts.extend(found.into_iter().map(|(suffix, text)| (format!("{local}{suffix}"), text)));
     }
-    let confidential = confidential_texts(&texts);
-    for (name, text) in &texts {
+    plan.read_files(|name| source.files(name), |name| source.is_hidden(name)).map_err(|problem| problem.message)?;
+    for (name, original) in &texts {
         let target = path.with_file_name(name);
-        if !std::fs::read_to_string(&target).is_ok_and(|existing| existing == *text) {
-            let is_confidential = confidential.contains(name.as_str()) || source.is_private(name);
-            files.push(NewFile { path: target, text: text.clone(), is_confidential });
+        let text = plan.confidential.with_placeholders(original).into_owned();
+        if !std::fs::read_to_string(&target).is_ok_and(|existing| existing == *original || existing == text) {
+            let is_confidential =
+                source.is_hidden(name) || (text == *original && looks_confidential(name, text.as_bytes()));
+            let confidential = Vec::from_iter(is_confidential.then(|| target.display().to_string()));
+            files.push(NewFile { path: target, has_placeholders: text != *original, text, confidential });
         }
     }
     Ok(files)

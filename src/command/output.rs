@@ -8,7 +8,7 @@ use super::saving;
 use crate::i18n::{Text, t};
 use crate::real_files::read;
 use crate::scenario;
-use crate::session::folder::{confidential, name_list};
+use crate::session::folder::{NAMED_FILES, confidential, name_list, recorded};
 use crate::session::path::{Access, is_stream, write_atomically};
 use crate::session::{Export, RECORDING_HEAD, Recording};
 use crate::store::{self, RealDisk};
@@ -36,9 +36,9 @@ pub fn replace_guarded(path: &Path, text: &str, is_confidential: bool) -> Result
     write_atomically(path, text.as_bytes(), access).map_err(write_error)
 }
 
-/// Names the confidential-looking files that have been written to `path`, if there are any.
+/// Names the confidential files and commands that have been written to `path`, if there are any.
 pub fn warn_of_confidential(path: &Path, files: &[String]) {
-    if let Some(warning) = confidential::warning(&path.display().to_string(), files) {
+    if let Some(warning) = recorded::warning(&path.display().to_string(), files) {
         errln!("swarmlab: {}", warning.render(super::locale(None)));
     }
 }
@@ -145,11 +145,12 @@ pub fn write_picture(
     confidential: &[String],
 ) -> Result<(Option<PathBuf>, Option<Text>), String> {
     let backup = write_guarded_report(path, text, !confidential.is_empty())?;
-    let files = name_list(confidential, confidential::NAMED_FILES);
+    let files = name_list(confidential, NAMED_FILES);
     Ok((backup, files.map(|files| t!(folder_may_show, file = path.display().to_string(), files))))
 }
 
 fn write_guarded_report(path: &Path, text: &str, is_confidential: bool) -> Result<Option<PathBuf>, String> {
+    let text = &*super::masking::mask(text);
     let foreign = head(path).is_some_and(|head| signature(&head) != signature(text));
     let backup = foreign.then(|| back_up(path)).transpose()?;
     replace_guarded(path, text, is_confidential).map(|()| backup)
@@ -200,7 +201,7 @@ pub fn save(path: &Path, recording: &Recording) -> Result<Option<PathBuf>, Strin
     // Saving a scenario again only appends steps and extends the duration. Any other difference is the user's edit.
     let steps = |text: &str| text.lines().filter(|line| !line.starts_with("duration = ")).collect::<String>();
     if is_toml(path) && std::fs::read_to_string(path).is_ok_and(|old| steps(&text).starts_with(&steps(&old))) {
-        return replace(path, &text).map(|()| None);
+        return replace_guarded(path, &text, !recording.confidential_parts().is_empty()).map(|()| None);
     }
     saving::files(None).save(path, recording, &text).map_err(|problem| problem.to_string())
 }

@@ -4,7 +4,7 @@ use super::folder;
 use super::input::real_path;
 use crate::args::Share;
 use crate::i18n::{Text, t};
-use crate::session::folder::confidential::NAMED_FILES;
+use crate::session::folder::NAMED_FILES;
 use crate::session::folder::pack::{pack, unpack};
 use crate::session::folder::{Budget, name_list};
 use crate::session::{Session, Timeline};

@@ -1,8 +1,10 @@
 //! Finds and loads scenarios: files, or the ones built into the program.
 
 use super::catalogue::{WHERE_LISTED, suggestion};
+use super::masking;
 use super::results::Destinations;
 use crate::args::TestArgs;
+use crate::confidential::ConfidentialValues;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::real_files::{ScenarioFolder, read_text};
 use crate::scenario::{Override, Scenario};
@@ -148,24 +150,9 @@ impl Source {
         }
     }
 
-    /// Whether a file beside the scenario [is private](super::folder::is_private).
-    pub fn is_private(&self, name: &str) -> bool {
-        self.folder.as_ref().is_some_and(|folder| super::folder::is_private(folder.path(), name))
-    }
-
-    /// The contents of the private files in `[files]`.
-    pub fn private_texts(&self) -> Vec<String> {
-        let table: toml::Table = self.text.parse().unwrap_or_default();
-        let entries = table.get("files").and_then(toml::Value::as_table).into_iter().flatten();
-        let mut texts = Vec::new();
-        for local in entries.filter_map(|(_, local)| local.as_str()) {
-            for (suffix, text) in self.files(local).unwrap_or_default() {
-                if self.is_private(&format!("{local}{suffix}")) {
-                    texts.push(text);
-                }
-            }
-        }
-        texts
+    /// Whether a file beside the scenario [is hidden from others](super::folder::is_hidden).
+    pub fn is_hidden(&self, name: &str) -> bool {
+        self.folder.as_ref().is_some_and(|folder| super::folder::is_hidden(folder.path(), name))
     }
 
     /// Reads a CSV file beside the scenario.
@@ -189,14 +176,20 @@ pub fn find(path: &Path) -> Result<Source, String> {
     Source::find(path).map_err(|problem| format!("{}: {problem}\n", path.display()))
 }
 
-/// Checks the scenario that was found at `path`, and reads its files. The error is ready to print.
+/// Checks the scenario that was found at `path`, and reads its files. From then on, its confidential values are masked.
+/// The error is ready to print.
 pub fn parse(path: &Path, source: &Source, overrides: &[Override]) -> Result<Scenario, String> {
     let shown = path.display().to_string();
+    let mut values = ConfidentialValues::default();
+    overrides.iter().for_each(|setting| setting.add_to(&mut values));
+    masking::add(&values);
     let parsed = Scenario::parse_with(&shown, &source.text, overrides, &|name| source.trace(name));
     let mut plan = parsed.map_err(|errors| {
         if is_recording(&source.text) { format!("{shown}: {}\n", not_a_scenario(path)) } else { errors.render() }
     })?;
-    plan.read_files(|name| source.files(name)).map_err(|problem| format!("{shown}: {}\n", problem.message))?;
+    let read = plan.read_files(|name| source.files(name), |name| source.is_hidden(name));
+    read.map_err(|problem| format!("{shown}: {}\n", problem.message))?;
+    masking::add(&plan.confidential);
     Ok(plan)
 }
 

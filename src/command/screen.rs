@@ -118,14 +118,14 @@ fn perform_file_io(lab: &mut Lab, saver: &Saver) {
         && let Some(path) = last_copy()
     {
         // Only a fallback for terminals without clipboard access.
-        let _ = replace(&path, &text);
+        let _ = output::replace_guarded(&path, &text, true);
     }
     for (file, text) in lab.take_files() {
         if let Ok(recording) = Recording::parse(&text) {
             report_save(lab, &file, output::save(Path::new(&file), &recording));
             continue;
         }
-        match output::write_picture(Path::new(&file), &text, &lab.timeline().recording().confidential_files()) {
+        match output::write_picture(Path::new(&file), &text, &lab.timeline().recording().confidential_parts()) {
             Ok((_, warning)) => warning.iter().for_each(|text| lab.print_notice(text)),
             Err(problem) => lab.report_save(&file, Err(problem)),
         }

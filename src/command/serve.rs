@@ -10,6 +10,7 @@ mod exec;
 mod handler;
 mod listener;
 mod reply;
+mod secrets;
 mod simulation;
 mod stdin;
 

@@ -62,7 +62,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
         let _ = lab.type_key(key);
     }
     lab.release_keys();
-    let confidential = lab.timeline().recording().confidential_files();
+    let confidential = lab.timeline().recording().confidential_parts();
     if let Some(path) = args.out.as_ref().filter(|path| path.extension().is_some_and(|actual| actual == "cast")) {
         let until = args.until.map(|until| Time::ZERO + until);
         let span = until.unwrap_or(lab.timeline().present().world().now()) - lab.timeline().now();
@@ -76,6 +76,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
     }
     let mut buffer = Buffer::empty(area);
     lab.show(&mut buffer);
+    export::mask(&mut buffer, &lab.timeline().recording().confidential_values());
     write_screenshot(args, &buffer, &confidential)
 }
 

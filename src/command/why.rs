@@ -37,6 +37,7 @@ pub fn why(args: &WhyArgs) -> u8 {
             }
         }
     };
+    super::masking::add(&recording.confidential_values());
     if recording.is_restricted() {
         errln!("{}: the incident has not been submitted, so its cause is hidden", args.file.display());
         return 2;

@@ -1,10 +1,13 @@
-//! Keeps confidential values out of the output. Most become placeholders before the simulation sees them.
+//! Keeps confidential values out of the output. They become placeholders before the simulation sees them.
 
 use super::extension;
 use super::source::File;
+use crate::confidential::credentials::ARGUMENT_SEPARATOR;
+use crate::confidential::{ConfidentialValues, is_common};
 use crate::observe::needs::{host_variable, is_service_name};
 use crate::swarm::daemon::image::record::{is_database_choice, is_database_variable, scheme_and_address};
-use std::collections::{BTreeMap, BTreeSet};
+use serde_json::{Map, Value};
+use std::collections::BTreeSet;
 
 /// A variable whose name contains one of these is replaced whatever its value.
 const SENSITIVE_NAMES: &[&str] = &["CODE", "CRED", "KEY", "PASS", "PIN", "PW", "SALT", "SECRET", "TOKEN"];
@@ -34,21 +37,55 @@ const OPAQUE_KEYS: &[&str] = &[
     "test",
 ];
 
+/// Where a service has commands and labels, as JSON pointers.
+const COMMANDS: [&str; 3] = ["/command", "/entrypoint", "/healthcheck/test"];
+const LABELS: [&str; 2] = ["/labels", "/deploy/labels"];
+
 #[derive(Default)]
 pub(super) struct Redactor {
     pub service_names: BTreeSet<String>,
-    /// The distinct values of each name. They get distinct placeholders, so a changed value still restarts a service.
-    seen: BTreeMap<String, Vec<String>>,
+    pub values: ConfidentialValues,
 }
 
 impl Redactor {
     pub fn placeholder(&mut self, name: &str, value: &str) -> String {
-        let values = self.seen.entry(name.to_owned()).or_default();
-        let index = values.iter().position(|known| known == value).unwrap_or(values.len());
-        if index == values.len() {
-            values.push(value.to_owned());
+        self.values.placeholder(name, value)
+    }
+
+    /// Learns the credentials that a service's environment, labels, command and health check spell out.
+    pub fn add_credentials(&mut self, service: &Map<String, Value>) {
+        let service = Value::Object(service.clone());
+        for place in ["/environment"].iter().chain(&LABELS) {
+            for (name, value) in service.pointer(place).and_then(Value::as_object).into_iter().flatten() {
+                self.values.add_variable(name, value.as_str().unwrap_or_default());
+            }
         }
-        format!("value-{}-of-{name}", index + 1)
+        for place in COMMANDS {
+            self.values.add_credentials(&service.pointer(place).map(arguments).unwrap_or_default());
+        }
+    }
+
+    /// Replaces the known values in a service's labels, command and health check.
+    pub fn replace_credentials(&self, service: &mut Map<String, Value>) {
+        let mut definition = Value::Object(std::mem::take(service));
+        for place in LABELS {
+            for value in
+                definition.pointer_mut(place).and_then(Value::as_object_mut).into_iter().flat_map(Map::values_mut)
+            {
+                if let Some(text) = value.as_str().filter(|text| !is_common(text)) {
+                    *value = self.values.with_placeholders(text).into();
+                }
+            }
+        }
+        for place in COMMANDS {
+            if let Some(command) = definition.pointer_mut(place).filter(|command| command.is_array()) {
+                let replaced = self.values.with_placeholders(&arguments(command)).into_owned();
+                *command = replaced.split_terminator(ARGUMENT_SEPARATOR).skip(1).collect();
+            }
+        }
+        if let Value::Object(definition) = definition {
+            *service = definition;
+        }
     }
 
     /// Like [`Self::variable`], but `why` can still tell which service an address names. With `marks_unknown`, it can also
@@ -106,6 +143,12 @@ impl Redactor {
             self.placeholder(name, value)
         }
     }
+}
+
+/// The words of a command, with a separator before and after each.
+fn arguments(command: &Value) -> String {
+    let words = command.as_array().into_iter().flatten().filter_map(Value::as_str);
+    words.fold(ARGUMENT_SEPARATOR.to_string(), |text, word| format!("{text}{word}{ARGUMENT_SEPARATOR}"))
 }
 
 fn is_sensitive(name: &str) -> bool {

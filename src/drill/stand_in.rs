@@ -62,7 +62,7 @@ fn has_word(text: &str, list: &str) -> bool {
 
 /// Whether a text has the placeholder of a confidential value, or of an external secret or config.
 pub(super) fn is_placeholder(text: &str) -> bool {
-    text.contains("placeholder") || (text.contains("value-") && text.contains("-of-"))
+    text.contains("placeholder") || crate::confidential::has_placeholder(text)
 }
 
 /// Whether a script ends with a statement that fails whatever came before it.

@@ -14,7 +14,7 @@ impl Plan {
     pub fn parse(path: &str, text: &str) -> Result<Self, ScenarioErrors> {
         let folder = ScenarioFolder::of(Path::new(path));
         let mut scenario = Scenario::parse_with(path, text, &[], &|name| folder.trace(name))?;
-        let read = scenario.read_files(|name| folder.files(name));
+        let read = scenario.read_files(|name| folder.files(name), |_| false);
         read.map_err(|problem| ScenarioErrors::new(path, text, vec![problem]))?;
         Ok(Self(scenario))
     }
@@ -25,7 +25,7 @@ impl Plan {
         let mut run = Execution::new(&self.0, &options).with_verdicts().finish(&mut |_| {});
         let report = RunReport::judge(&self.0, &mut run);
         let exit_status = report.summary.exit_status();
-        let report = report.to_text(false);
+        let report = self.0.confidential.mask(&report.to_text(false)).into_owned();
         Outcome { judgements: run.judgements, outputs: run.outputs, broken: run.broken, exit_status, report }
     }
 }

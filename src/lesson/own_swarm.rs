@@ -181,6 +181,9 @@ impl View for OwnView<'_> {
     fn as_world(&self) -> Option<&World> {
         self.own.strays(self.world).is_empty().then_some(self.world)
     }
+    fn file_content(&self, stored: Arc<str>) -> Result<Arc<str>, String> {
+        WorldView(self.world).file_content(stored)
+    }
     fn reported_world(&self) -> Option<Cow<'_, World>> {
         Some(self.own.world(self.world))
     }

@@ -1,5 +1,6 @@
 //! A saved file as a shell command. Solutions, scripts and command histories express an editor's result as a here-document.
 
+use crate::session::folder::pack::unpack;
 use crate::session::{Input, Session};
 
 /// The command that writes `content` to `path`, or `None` if the content is not text.
@@ -13,6 +14,15 @@ pub(super) fn command(path: &str, content: &[u8]) -> Option<String> {
     let path = crate::shell::quote(path);
     let body: String = text.lines().map(|line| format!("{line}\n")).collect();
     Some(format!("cat > {path} <<'{end}'\n{body}{end}"))
+}
+
+/// The commands for an imported file, or for the confidential ones that were imported apart and that the lab has read.
+pub(super) fn of_import(path: &str, content: &[u8]) -> Vec<String> {
+    let Some(members) = unpack(content) else { return Vec::from_iter(command(path, content)) };
+    if members.iter().any(|member| member.withheld.is_none()) {
+        return Vec::new();
+    }
+    members.iter().filter_map(|member| command(&member.path_in(path), member.content?)).collect()
 }
 
 /// The command for an input of `session`, if an editor saved a file with it.

@@ -392,6 +392,18 @@ pub(super) fn container(
     }
 }
 
+/// See [`View::file_content`].
+pub(super) fn file_content(world: &World, stored: Text) -> Result<Text, String> {
+    if !world.env.rules.conditions_read_withheld_files {
+        return Ok(stored);
+    }
+    match world.hosts().first().and_then(|host| host.engine.paths.withheld().check(stored.as_bytes())) {
+        Some(Ok(content)) => Ok(text(String::from_utf8_lossy(&content))),
+        Some(Err(reason)) => Err(format!("the file cannot be read: {reason}")),
+        None => Ok(stored),
+    }
+}
+
 /// The files written in a container and its mounts, and its secrets and configs.
 fn files(world: &World, host: &world::Host, container: &engine::Container) -> BTreeMap<Text, Text> {
     let found = container.written(&host.engine.paths);

@@ -267,7 +267,10 @@ impl<'a> Evaluator<'a> {
                 if let Value::ObjectList(list_objects) | Value::StoredServices(list_objects) = &of {
                     self.step(list_objects.len() as u64)?;
                 }
-                element_of(&of, &index)
+                match (element_of(&of, &index)?, of, self.view) {
+                    (Value::Text(stored), Value::Labels(_), Some(view)) => view.file_content(stored).map(Value::Text),
+                    (element, ..) => Ok(element),
+                }
             }
             Kind::Not(a) => Ok(Value::Bool(!self.bool(a)?)),
             Kind::Negate(a) => match self.value(a)? {

@@ -62,7 +62,8 @@ pub(super) fn annotations(scenario: &str, file: &str, checks: Vec<CheckResult>) 
 pub(crate) fn annotation(level: &str, file: &str, line: usize, title: &str, message: &str) -> String {
     let data = |text: &str| escaped(text).replace('%', "%25").replace('\n', "%0A");
     let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
-    let (file, title) = (property(file), property(title));
+    let file = property(file);
+    let title = property(title);
     format!("::{level} file={file},line={line},title={title}::{}\n", data(message))
 }
 
@@ -97,6 +98,5 @@ fn list_section(summary: &Summary, title: &str, items: &[impl AsRef<str>]) -> St
 
 /// Escapes text for one line of Markdown.
 pub(crate) fn markdown(text: &str) -> String {
-    let line = escaped(text).replace('\n', " ");
-    line.chars().flat_map(|c| r"\`*_[]<>|&~#$".contains(c).then_some('\\').into_iter().chain([c])).collect()
+    crate::markup::escape_markdown(&escaped(text).replace('\n', " "))
 }

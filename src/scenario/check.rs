@@ -65,7 +65,9 @@ pub(super) fn scenario(
         overrides: overrides.iter().map(Override::to_string).collect(),
         traces: traces.into_inner(),
     });
-    plan.variables = variables;
+    let confidential = Arc::make_mut(&mut plan.confidential);
+    variables.iter().for_each(|(name, value)| confidential.add_variable(name, value));
+    plan.variables = variables.into_values().collect();
     plan.overrides = overrides.to_vec();
     plan.lines = SourceLines::read(&file, &top, text.len());
     top.done();

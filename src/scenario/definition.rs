@@ -7,11 +7,13 @@ use super::warning::WarningKind;
 use super::workload::hosts::HostFile;
 use super::workload::{self, Workload};
 use super::{
-    Chaos, Cluster, EndCondition, Expectation, Measure, OutputCheck, Override, Problem, ScenarioErrors, SourceLines,
-    Step, Threshold, ValueMeasure,
+    Chaos, Cluster, EndCondition, Expectation, Measure, OutputCheck, Override, ScenarioErrors, SourceLines, Step,
+    Threshold, ValueMeasure,
 };
+use crate::confidential::ConfidentialValues;
 use crate::engine::Duration;
 use crate::predicate::Condition;
+use crate::session::folder::pack::Withheld;
 use crate::session::{ScenarioSource, Session, Wording};
 use crate::swarm::daemon::image::{Catalogue, Contents, ImageBehaviour};
 use crate::swarm::scheduler::Policy;
@@ -55,6 +57,13 @@ pub struct Scenario {
     /// Files to put on the hosts: the path on the host, mapped to the name of a real file, or after
     /// `Self::read_files` to its content.
     pub files: BTreeMap<String, String>,
+    /// The name of the real file behind each of those, once they have been read.
+    pub(crate) real_names: BTreeMap<String, String>,
+    /// The confidential files, which a recording of a run holds only if they are read. One that comes from such a recording
+    /// may have no content in `files`.
+    pub(super) withheld: BTreeMap<String, Withheld>,
+    /// The values of those files and of `[vars]` that no report may show.
+    pub(crate) confidential: Arc<ConfidentialValues>,
     /// The steps, in file order.
     pub steps: Vec<Step>,
     /// The conditions to check.
@@ -137,22 +146,6 @@ impl Scenario {
     /// Like [`Self::parse`], but applies `overrides` first and loads workload traces by calling `read` with their paths.
     pub fn parse_with(path: &str, text: &str, overrides: &[Override], read: ReadFile) -> Result<Self, ScenarioErrors> {
         check::scenario(path, text, overrides, read)
-    }
-
-    /// Replaces the names in [`Self::files`] with the files' contents. `read` returns each text of an entry with the suffix
-    /// to add to its path on the hosts: `/NAME` in a folder, else nothing.
-    pub(crate) fn read_files(
-        &mut self,
-        read: impl Fn(&str) -> Result<Vec<(String, String)>, String>,
-    ) -> Result<(), Problem> {
-        for (on_host, local) in std::mem::take(&mut self.files) {
-            let files = read(&local).map_err(|problem| {
-                let span = self.lines.files.get(&on_host).copied().unwrap_or_default();
-                Problem::new(span, format!("[files] {on_host:?}: {local} {problem}"))
-            })?;
-            self.files.extend(files.into_iter().map(|(suffix, text)| (format!("{on_host}{suffix}"), text)));
-        }
-        Ok(())
     }
 
     /// Reads a scenario that a recording holds. It reads no file. A lab is no test, so it is strict only if it says so.

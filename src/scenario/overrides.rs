@@ -6,6 +6,7 @@
 use super::problem::Problem;
 use super::read::File;
 use super::vars;
+use crate::confidential::ConfidentialValues;
 use std::fmt;
 use std::ops::Range;
 use std::str::FromStr;
@@ -51,6 +52,13 @@ impl FromStr for Override {
             }
         }
         Err("expected KEY=VALUE, such as cluster.workers=5 or step.2.at=30s".into())
+    }
+}
+
+impl Override {
+    /// Adds the value if it is confidential, because an error may quote it before there is a scenario.
+    pub(crate) fn add_to(&self, confidential: &mut ConfidentialValues) {
+        confidential.add_variable(self.path.last().map_or("", String::as_str), self.value.trim_matches(['"', '\'']));
     }
 }
 

@@ -6,6 +6,7 @@
 mod actions;
 mod draft;
 mod oracle;
+mod placeholders;
 
 use super::Scenario;
 use super::run::RunOptions;
@@ -43,8 +44,8 @@ pub struct Size {
 pub struct Shrunk {
     /// The scenario file.
     pub text: String,
-    /// The path, relative to the scenario file, and the content of each of its `[files]`.
-    pub files: Vec<(String, String)>,
+    /// Its `[files]`.
+    pub files: Vec<CopiedFile>,
     /// The name of the check that fails.
     pub check: String,
     /// The size of the original run.
@@ -55,6 +56,17 @@ pub struct Shrunk {
     pub runs: usize,
     /// False if the search was cancelled or reached [`MAX_RUNS`].
     pub complete: bool,
+}
+
+/// A file of a reduced scenario.
+#[derive(Clone, Debug)]
+pub struct CopiedFile {
+    /// The path of the copy, relative to the reduced scenario.
+    pub path: String,
+    /// The path of the original, relative to its scenario.
+    pub original: String,
+    /// It has placeholders for confidential values. `None` if the failure needs a real one.
+    pub content: Option<String>,
 }
 
 impl fmt::Display for Shrunk {
@@ -90,17 +102,24 @@ pub fn shrink(plan: &Scenario, options: &RunOptions, cancelled: &dyn Fn() -> boo
     let before = original.size(&best);
     let mut search = Search { original: &original, oracle, best, symptom, cancelled };
     search.run();
+    let complete = !search.is_exhausted();
+    let mut shareable = search.without_confidential_values()?;
+    let copy = |(path, on_host): (String, &String)| CopiedFile {
+        path,
+        original: plan.real_names.get(on_host).unwrap_or(on_host).clone(),
+        content: shareable.files.remove(on_host),
+    };
     let mut shrunk = Shrunk {
-        text: original.render(&search.best),
-        files: original.files(),
+        files: original.copy_names().zip(plan.files.keys()).map(copy).collect(),
+        text: shareable.text,
         check: check.to_owned(),
         before,
         after: original.size(&search.best),
         runs: search.oracle.runs,
-        complete: !search.is_exhausted(),
+        complete,
     };
     let Symptom { at, explanation, .. } = &search.symptom;
-    let header = format!(
+    let mut header = format!(
         "Shrunk from {}, seed {}: {shrunk}\nFails at {at}: {check}\n{explanation}\n\
          This explains one run of {}, with copies of the files.\n\
          It is no regression test: to test a fix, sweep the original scenario.",
@@ -108,6 +127,13 @@ pub fn shrink(plan: &Scenario, options: &RunOptions, cancelled: &dyn Fn() -> boo
         trial.seed,
         super::sweep::Origin::current()
     );
+    for CopiedFile { path, original, .. } in shrunk.files.iter().filter(|file| file.content.is_none()) {
+        header += &format!(
+            "
+The failure depends on a confidential value in {original}. Copy that file to {path}."
+        );
+    }
+    let header = plan.confidential.mask(&header);
     let header: String = header.lines().map(|line| format!("# {}\n", line.replace(char::is_control, " "))).collect();
     shrunk.text.insert_str(0, &(header + "\n"));
     Ok(shrunk)

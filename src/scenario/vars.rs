@@ -31,13 +31,13 @@ struct Expander<'f, 'a> {
 }
 
 /// Removes `[vars]` from the file, and replaces the references to its entries.
-/// Returns the values of the variables.
-pub(super) fn expand(file: &File, top: &mut DeTable) -> Vec<String> {
-    let Some(table) = top.remove(TABLE) else { return Vec::new() };
+/// Returns the values of the variables, by name.
+pub(super) fn expand(file: &File, top: &mut DeTable) -> BTreeMap<String, String> {
+    let Some(table) = top.remove(TABLE) else { return BTreeMap::new() };
     let DeValue::Table(entries) = table.get_ref() else {
         let problem = Problem::new(range(&table), "`vars` must be a table").label("expected a table");
         file.problem(problem.help("write [vars] on a line of its own, followed by lines such as rate = 100"));
-        return Vec::new();
+        return BTreeMap::new();
     };
     let variables = entries.iter().filter_map(|(name, value)| {
         let variable = variable(file, name.get_ref(), range(name), value).map_err(|problem| file.problem(problem));
@@ -49,7 +49,7 @@ pub(super) fn expand(file: &File, top: &mut DeTable) -> Vec<String> {
         let problem = Problem::new(variable.span, format!("nothing uses the variable `{name}`")).label("has no effect");
         file.problem(problem.help(format!("write ${name} or ${{{name}}} in a step, or remove it")));
     }
-    expander.variables.into_values().map(|variable| variable.value).collect()
+    expander.variables.into_iter().map(|(name, variable)| (name, variable.value)).collect()
 }
 
 fn range<T>(value: &Spanned<T>) -> Range {

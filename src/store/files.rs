@@ -127,7 +127,7 @@ impl Files {
             (_, Some(Score { points, most, .. })) => return Err(t!(store_holds_better, points, most)),
             (_, None) => return Err(t!(store_holds_other_attempt, lesson = lesson.unwrap_or_default())),
         };
-        let is_private = !recording.confidential_files().is_empty();
+        let is_private = !recording.confidential_parts().is_empty();
         self.disk.write(path, text.as_bytes(), is_private).map_err(write_failed)?;
         Ok(backup)
     }

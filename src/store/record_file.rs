@@ -9,7 +9,7 @@ use super::{Entry, Group, Store, Summary};
 use crate::i18n::Text;
 use crate::lesson::Claim;
 use crate::lesson::grade::Score;
-use crate::session::folder::confidential::{self, Scanner};
+use crate::session::folder::recorded::{self, Scanner};
 use crate::session::{RECORDING_HEAD, Recording};
 use std::path::{Path, PathBuf};
 
@@ -171,7 +171,7 @@ impl RecordFile {
         if self.files.recording(&path).is_some_and(|old| !continues(&version.recording, &old)) {
             back_up(&*self.files.disk, &path).map_err(write_failed)?;
         }
-        let is_private = !version.recording.confidential_files().is_empty();
+        let is_private = !version.recording.confidential_parts().is_empty();
         self.files.disk.write(&path, version.text.as_bytes(), is_private).map_err(write_failed)
     }
 
@@ -186,7 +186,7 @@ impl RecordFile {
     }
 
     fn write(&mut self, version: Version) -> Result<(), Text> {
-        let warning = confidential::warning(&self.shown(), self.scanner.confidential_files(&version.recording));
+        let warning = recorded::warning(&self.shown(), &self.scanner.confidential_parts(&version.recording));
         self.files.disk.write(&self.path, version.text.as_bytes(), warning.is_some()).map_err(write_failed)?;
         self.warning = warning;
         self.own_path = Some(self.path.clone());

@@ -165,6 +165,8 @@ pub(crate) struct Rules {
     pub client_errors_fail: bool,
     /// A manager that is about to finish joining Raft counts as reachable.
     pub joining_managers_count: bool,
+    /// A condition on `files` gets the content of a withheld file, and not its placeholder.
+    pub conditions_read_withheld_files: bool,
 }
 
 impl Default for Rules {
@@ -251,6 +253,7 @@ impl Rules {
         interrupts_stop_loads: true,
         client_errors_fail: true,
         joining_managers_count: true,
+        conditions_read_withheld_files: true,
     };
 
     const MODEL_1_12: Self = Self::CURRENT.before_model_1_13();
@@ -356,7 +359,7 @@ impl Rules {
 
     /// These rules without the corrections of model 1.13.
     pub(crate) const fn before_model_1_13(self) -> Self {
-        Self { client_errors_fail: false, joining_managers_count: false, ..self }
+        Self { client_errors_fail: false, joining_managers_count: false, conditions_read_withheld_files: false, ..self }
     }
 
     /// These rules without the corrections of model 1.12.

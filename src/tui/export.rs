@@ -1,6 +1,7 @@
 //! Exports a drawn buffer as plain text, ANSI text, SVG or an asciinema recording.
 
 use super::lab::Lab;
+use crate::confidential::ConfidentialValues;
 use crate::engine::{Duration, Time};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
@@ -18,6 +19,23 @@ fn row(buffer: &Buffer, y: u16) -> impl Iterator<Item = (u16, &Cell)> {
         }
         (!covered).then_some((x, cell))
     })
+}
+
+/// Overwrites the confidential values on a screen, cell by cell.
+pub(crate) fn mask(buffer: &mut Buffer, values: &ConfidentialValues) {
+    for y in buffer.area.top()..buffer.area.bottom() {
+        let mut line = String::new();
+        let mut columns = Vec::new();
+        for (x, cell) in row(buffer, y) {
+            columns.push((line.len(), x));
+            line += cell.symbol();
+        }
+        for range in values.masked_ranges(&line) {
+            for (_, x) in columns.iter().filter(|(offset, _)| range.contains(offset)) {
+                buffer[(*x, y)].set_char('*');
+            }
+        }
+    }
 }
 
 /// The buffer as plain text.
@@ -103,10 +121,12 @@ pub fn asciicast(lab: &mut Lab, area: Rect, until: Option<Time>, speed: u16) -> 
     let end = lab.timeline().present().world().now();
     let until = until.unwrap_or(end);
     let slice = Duration::from_nanos(1_000_000_000 / FRAME_RATE) * i64::from(speed);
+    let confidential = lab.timeline().recording().confidential_values();
     let mut last: Option<Buffer> = None;
     for frame in 0..MAX_FRAMES {
         let mut buffer = Buffer::empty(area);
         lab.show(&mut buffer);
+        mask(&mut buffer, &confidential);
         let mut text = if last.is_none() { "\x1b[?25l\x1b[2J".to_owned() } else { String::new() };
         for y in area.top()..area.bottom() {
             let same = |last: &Buffer| (area.left()..area.right()).all(|x| last[(x, y)] == buffer[(x, y)]);

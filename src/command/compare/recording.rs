@@ -19,6 +19,7 @@ pub(super) fn prepare<'a>(
         return Err(format!("{file}: --vary and --set apply only to scenarios, and this is a recording"));
     }
     let recording = read_recording(&args.file).map_err(|problem| format!("{file}: {problem}"))?;
+    crate::command::masking::add(&recording.confidential_values());
     if recording.is_restricted() {
         return Err(format!("{file}: the incident has not been submitted, so its cause is hidden"));
     }

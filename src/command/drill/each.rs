@@ -6,7 +6,7 @@ use super::{options, outputs, print, rehearse, report_invalid, select, takes_std
 use crate::args::DrillArgs;
 use crate::command::results::{check_outputs, write_output};
 use crate::command::workers::INTERRUPTED;
-use crate::drill::{Bundle, Drill, reason_to_skip};
+use crate::drill::{Bundle, reason_to_skip};
 use crate::report::ci::Checkout;
 use std::path::PathBuf;
 
@@ -15,7 +15,9 @@ pub fn drill(args: &DrillArgs, checkout: &Checkout, inputs: &Inputs) -> u8 {
     if !check_outputs(&outputs(args), &args.files.iter().map(PathBuf::from).collect::<Vec<_>>()) {
         return 2;
     }
-    let (mut bundle, base, mut status) = (Bundle::new(checkout), Base::new(args), 0);
+    let mut bundle = Bundle::new(checkout);
+    let base = Base::new(args);
+    let mut status = 0;
     for (index, file) in args.files.iter().enumerate() {
         let args = DrillArgs { files: vec![file.clone()], ..args.clone() };
         let content = inputs.read(file).ok().filter(|_| args.skip_incomplete);
@@ -54,7 +56,7 @@ fn add_drill(
     bundle: &mut Bundle,
 ) -> Result<u8, String> {
     let options = options(args, checkout);
-    let mut drill = Drill::prepare(&options, &|path| inputs.read(path))?;
+    let mut drill = super::prepare(&options, inputs)?;
     select(&mut drill, &args.only)?;
     let Some(report) = rehearse(&drill, args, &options, inputs)? else { return Ok(INTERRUPTED) };
     print(&report, args);

@@ -1,13 +1,16 @@
 //! Runs jobs on the session's terminals and ties its clock to the real one.
 
 use crate::command::saving::Saver;
+use crate::confidential::ConfidentialValues;
 use crate::docker::{ApiCall, BodyFormat, ResponsePart};
 use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
 use crate::net::HostId;
+use crate::session::Chunk;
 use crate::session::{MAX_RECORDING_BYTES, Session, Stop, TerminalId};
 use crate::swarm::api::time::EPOCH_UNIX_SECONDS;
 use serde_json::json;
+use std::cell::LazyCell;
 use std::sync::mpsc::Receiver;
 use std::time::{Duration as RealDuration, Instant, UNIX_EPOCH};
 use tokio::sync::mpsc::Sender;
@@ -72,6 +75,8 @@ pub struct Simulation {
     pool: Vec<TerminalId>,
     saver: Option<Saver>,
     next_save: Instant,
+    /// The secrets that clients have sent, if the session is recorded.
+    secrets: Option<ConfidentialValues>,
     /// An upper bound on the size of the recorded lines.
     typed_bytes: usize,
     recording_failed: bool,
@@ -92,6 +97,7 @@ impl Simulation {
             last_advance: Instant::now(),
             running: Vec::new(),
             pool: Vec::new(),
+            secrets: saver.as_ref().map(|_| ConfidentialValues::default()),
             saver,
             next_save: Instant::now(),
             typed_bytes: 0,
@@ -167,7 +173,10 @@ impl Simulation {
         let on_container =
             matches!(&work, Work::Api(call) if call.method != "GET" && call.target.contains("/containers/"));
         let (terminal, commands, drives_clock, timeout) = match work {
-            Work::Api(call) => {
+            Work::Api(mut call) => {
+                if let Some(secrets) = &mut self.secrets {
+                    super::secrets::replace_data(&mut call, secrets);
+                }
                 let terminal = self.api_terminal(host);
                 self.reserve_recording_space(&call.to_string());
                 if let Err(error) = self.session.call(terminal, &call) {
@@ -261,9 +270,14 @@ impl Simulation {
 
     /// The new output of a `ctl` job as JSON lines. The last line has its exit status.
     fn control_output(&mut self, job: &Running, timed_out: bool) -> ResponsePart {
-        let chunks = self.session.take_output(job.terminal).into_iter();
-        let mut records: Vec<_> =
-            chunks.map(|chunk| json!({ (if chunk.stderr { "stderr" } else { "stdout" }): chunk.text })).collect();
+        let chunks = self.session.take_output(job.terminal);
+        let confidential = LazyCell::new(|| self.session.recording().confidential_values());
+        let record = |chunk: &Chunk| {
+            let lines =
+                chunk.lines().map(|(line, is_notice)| if is_notice { confidential.mask(line) } else { line.into() });
+            json!({ (if chunk.stderr { "stderr" } else { "stdout" }): lines.collect::<String>() })
+        };
+        let mut records = Vec::from_iter(chunks.iter().map(record));
         let (mut part, terminal) = (ResponsePart::default(), self.session.terminal(job.terminal));
         if timed_out || terminal.is_idle() {
             if job.tried_to_save {

@@ -5,6 +5,7 @@ use crate::command::{printable, stdout};
 use crate::i18n::Text;
 use crate::session::Chunk;
 use regex::Regex;
+use std::cell::LazyCell;
 use std::io::Write;
 use std::sync::LazyLock;
 
@@ -43,9 +44,12 @@ impl ShellFrontend<'_> {
     }
 
     pub(super) fn show(&self, chunks: &[Chunk]) {
+        let confidential = LazyCell::new(|| self.timeline.recording().confidential_values());
         for chunk in chunks {
             let lines = chunk.lines().map(|(line, is_notice)| {
-                let line = if self.filters_output { filter_controls(line) } else { line.to_owned() };
+                // What a command prints stays as on a real host.
+                let line = if is_notice { confidential.mask(line) } else { line.into() };
+                let line = if self.filters_output { filter_controls(&line) } else { line.into_owned() };
                 if is_notice { self.dimmed(&line) } else { line }
             });
             emit(chunk.stderr, &lines.collect::<String>());

@@ -4,6 +4,7 @@
 //! from other inputs is therefore ignored, and its seed runs again.
 
 use crate::args::SweepArgs;
+use crate::command::masking::mask;
 use crate::command::results::{Destinations, is_stdout};
 use crate::scenario::sweep::{Trial, digest};
 use crate::session::path::is_stream;
@@ -85,7 +86,7 @@ impl Journal {
 
     pub fn append(&mut self, scenario: &str, trial: &Trial) {
         let Some((path, file)) = &mut self.file else { return };
-        let entry = format!("{scenario} {}", trial.encode());
+        let entry = format!("{scenario} {}", mask(&trial.encode().to_string()));
         if let Err(error) = file.write_all(format!("{} {entry}\n", checksum(&entry)).as_bytes()) {
             warn(path, &error);
             self.file = None;

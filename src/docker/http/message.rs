@@ -1,5 +1,6 @@
 //! Engine API calls and responses, as exchanged with the HTTP server.
 
+use super::target::path_of;
 use crate::swarm::api::distribution::Credentials;
 use serde_json::{Value, json};
 
@@ -19,10 +20,14 @@ pub struct ApiCall {
 impl ApiCall {
     /// Creates a call. It is validated when it runs. The credentials in the body of `POST /auth` are discarded.
     pub fn new(method: &str, target: &str, body: &str) -> Self {
-        let is_login = super::target::is_login(target);
+        let is_login = path_of(target) == ["auth"];
         let credentials = is_login.then(|| Credentials::from_json(body.as_bytes()));
         let body = if is_login { "" } else { body.trim() };
         Self { method: method.into(), target: target.into(), body: body.into(), credentials }
+    }
+
+    pub(crate) fn is_about_secrets(&self) -> bool {
+        path_of(&self.target).first().is_some_and(|first| first == "secrets")
     }
 
     /// Adds an `X-Registry-Auth` header. The call keeps only whether it holds credentials, and for which registry.

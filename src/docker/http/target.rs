@@ -10,11 +10,11 @@ fn percent_decode(text: &str) -> String {
     percent_encoding::percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
-/// Whether a target is that of a login, even with an unsupported version or invalid parameters.
-pub(super) fn is_login(target: &str) -> bool {
+/// The parts of a target's path after its version, even if that is unsupported or the parameters are invalid.
+pub(super) fn path_of(target: &str) -> Vec<String> {
     let path = percent_decode(target.split('?').next().unwrap_or(target));
     let is_version = |part: &&str| part.strip_prefix('v').is_some_and(|rest| rest.starts_with(char::is_numeric));
-    path.split('/').filter(|part| !part.is_empty()).skip_while(is_version).eq(["auth"])
+    path.split('/').filter(|part| !part.is_empty()).skip_while(is_version).map(str::to_owned).collect()
 }
 
 /// The decoded target of a request.

@@ -35,7 +35,7 @@ impl Script {
         for (index, entry) in session.inputs().iter().enumerate() {
             match &entry.input {
                 Input::Open { host, .. } => hosts.push(session.world().host(*host).name.to_string()),
-                Input::Put { path, content } => script.prelude.extend(saved_file::command(path, content)),
+                Input::Put { path, content } => script.prelude.extend(saved_file::of_import(path, content)),
                 Input::Typed { terminal, text } => {
                     let host = &mut hosts[terminal.0];
                     for command in commands_of(&session, index, *terminal, text) {

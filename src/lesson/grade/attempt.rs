@@ -223,7 +223,14 @@ impl<'a> Grader<'a> {
             grade.outcome = Outcome::Open;
             restored.remarks.push(t!(grade_below_pass_mark, percent = self.pass_mark));
         }
-        let trials = self.trials(&restored);
+        // Only what the student has written is masked, because a password may equal a student's id.
+        let confidential = recording.confidential_values();
+        let mut trials = self.trials(&restored);
+        let mut activity = activity(&restored);
+        let lines = activity.iter_mut().flat_map(|step| &mut step.lines).map(|line| &mut line.text);
+        for text in lines.chain(trials.iter_mut().flat_map(StepTrials::quotations)) {
+            *text = confidential.mask(text).into_owned();
+        }
         if grade.points == 0 && trials.iter().all(|step| step.passed == Some(step.total)) {
             restored.remarks.extend(reason_for_zero(recording, &restored.flow));
         }
@@ -236,7 +243,7 @@ impl<'a> Grader<'a> {
             challenges: Request::of(recording).is_none().then(|| Challenges::of(&restored.flow)),
             author,
             owner,
-            activity: activity(&restored),
+            activity,
             trials,
             partial_credit: PartialCredit::of(&restored.flow),
             ..grade.into()

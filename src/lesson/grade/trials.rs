@@ -107,6 +107,13 @@ impl StepTrials {
         all
     }
 
+    /// The texts that may quote the student's files.
+    pub(super) fn quotations(&mut self) -> impl Iterator<Item = &mut String> {
+        let files = self.files.iter_mut().flat_map(|file| [&mut file.content].into_iter().chain(&mut file.error));
+        let accounts = self.results.iter_mut().flat_map(|row| &mut row.account);
+        files.chain(accounts).chain(&mut self.undeployed).chain([&mut self.obstacles])
+    }
+
     pub(super) fn summary(&self) -> Text {
         match self.passed {
             Some(passed) if !self.obstacles.is_empty() => {

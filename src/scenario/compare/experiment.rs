@@ -44,7 +44,7 @@ impl Experiment {
         let mut scenario = None;
         if let Some(run) = &session.experiment_setup().scenario {
             let mut plan = Scenario::from_source(&run.source).map_err(|reason| t!(seeds_no_scenario, reason))?;
-            plan.files = run.files(&recording.inputs);
+            plan.take_files_from(&recording.inputs[..run.inputs]);
             scenario = Some((plan, run.clone()));
         }
         let user = UserInputs::of(&recording, scenario.as_ref().map_or(0, |(_, run)| run.inputs));

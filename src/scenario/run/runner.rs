@@ -184,9 +184,7 @@ impl<'a> Runner<'a> {
         if self.settles {
             session.keep_changes();
         }
-        for (path, content) in &plan.files {
-            session.put_file(path, content.as_bytes());
-        }
+        plan.put_files(session);
         for step in self.steps.len() - plan.setup.len()..self.steps.len() {
             self.schedule.remove(&(Time::ZERO, step));
             self.start_step(session, step, step + self.arrivals.before_setup, None);

@@ -277,13 +277,12 @@ impl<'a> Original<'a> {
         Some(start.unwrap_or_default()..end)
     }
 
-    /// Copies of the `[files]`, in a per-scenario folder so that several scenarios can share an output folder.
-    pub(super) fn files(&self) -> Vec<(String, String)> {
-        let files = self.plan.files.iter().zip(1..).map(|((on_host, content), number)| {
+    /// Where the copy of each of the `[files]` goes. Several scenarios can share an output folder, so each has its own.
+    pub(super) fn copy_names(&self) -> impl Iterator<Item = String> {
+        self.plan.files.keys().zip(1..).map(|(on_host, number)| {
             let name = on_host.replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-");
-            (format!("{}.min.files/{number}-{name}", self.plan.name), content.clone())
-        });
-        files.collect()
+            format!("{}.min.files/{number}-{name}", self.plan.name)
+        })
     }
 
     pub(super) fn render(&self, draft: &Draft) -> String {
@@ -362,7 +361,7 @@ impl<'a> Original<'a> {
         settings.retain(|key, _| !REPLACED.contains(&key));
         settings.insert("cluster".into(), smaller_cluster(cluster, &draft.removed_hosts).into());
         if !self.plan.files.is_empty() {
-            let paths = self.files().into_iter().map(|(path, _)| Value::from(path));
+            let paths = self.copy_names().map(Value::from);
             settings.insert("files".into(), Value::Table(self.plan.files.keys().cloned().zip(paths).collect()));
         }
         settings

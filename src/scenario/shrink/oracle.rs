@@ -132,10 +132,32 @@ impl<'a> Oracle<'a> {
             return *cached;
         }
         let plan = self.load(&text)?;
+        let cause = self.explain(&plan, symptom);
+        *self.causes.entry(key).or_insert(cause)
+    }
+
+    fn explain(&mut self, plan: &Scenario, symptom: &Symptom) -> Option<&'static str> {
         let condition = &plan.expectations.first()?.condition;
         self.runs += 1;
-        let cause = Replay::new(&plan, self.options.clone()).explain(condition, Time::ZERO + symptom.at).cause();
-        *self.causes.entry(key).or_insert(cause)
+        Replay::new(plan, self.options.clone()).explain(condition, Time::ZERO + symptom.at).cause()
+    }
+
+    /// Whether a draft fails as it does with its real values, if it has this `text` and these `files` instead.
+    pub(super) fn fails_alike(
+        &mut self,
+        draft: &Draft,
+        real: &Symptom,
+        text: &str,
+        files: &BTreeMap<String, String>,
+    ) -> bool {
+        let Some(mut plan) = self.load(text) else { return false };
+        plan.files.clone_from(files);
+        let Verdict::Fails(symptom) = self.judge(plan.clone()) else { return false };
+        let reason = self.original.plan.confidential.with_placeholders(&real.reason);
+        (symptom.reason == reason || symptom.reason == real.reason)
+            && symptom.attainable == real.attainable
+            && (symptom.at - real.at).as_secs() == 0
+            && self.explain(&plan, &symptom) == self.cause(draft, real)
     }
 
     fn verdict(&mut self, draft: &Draft) -> Verdict {
@@ -151,6 +173,7 @@ impl<'a> Oracle<'a> {
     fn load(&self, text: &str) -> Option<Scenario> {
         let mut plan = Scenario::parse("candidate", text).ok()?;
         plan.files.clone_from(&self.original.plan.files);
+        plan.withheld.clone_from(&self.original.plan.withheld);
         Some(plan)
     }
 

@@ -9,6 +9,7 @@ mod ignore;
 pub(crate) mod kinds;
 pub(super) mod manifest;
 pub(crate) mod pack;
+pub(crate) mod recorded;
 mod select;
 
 pub(crate) use ignore::{IGNORE_FILE, IgnoreRules, REPOSITORY_IGNORE_FILE, Repository};
@@ -26,6 +27,8 @@ pub(crate) const FOLDER_BYTES: u64 = 8 << 20;
 
 /// The number of paths that a note names.
 pub(super) const NAMED_PATHS: usize = 5;
+/// The number of files that a warning names.
+pub(crate) const NAMED_FILES: usize = 30;
 
 /// A folder outside the lab. Paths are relative to it. That of a subfolder ends in `/`, and its own is empty.
 pub(crate) trait Source {
@@ -102,7 +105,7 @@ pub(crate) struct Selection {
     pub entries: BTreeMap<String, Vec<u8>>,
     /// The entries whose content must stay out of recordings until it is read.
     pub withheld: BTreeMap<String, Withheld>,
-    /// The keys, and the outermost paths that Git ignores.
+    /// The files that look confidential, and the outermost paths that Git ignores.
     private: Manifest,
     pub manifest: Manifest,
 }

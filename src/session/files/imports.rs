@@ -1,14 +1,15 @@
 //! Stores imported files on the hosts, and observes which of the withheld ones the session reads.
 //!
 //! A session's own inputs keep every content, so that a branch can still read any file. Its recording keeps only what
-//! was read while an input or an event was handled. What a view reads in between does not count.
+//! was read while an input or an event was handled. What a view reads in between does not count, unless a condition
+//! reads it, because a verdict or a grade may then depend on it.
 
 #[cfg(feature = "native")]
 mod refresh;
 
-use super::folder::confidential::NAMED_FILES;
+use super::folder::NAMED_FILES;
 use super::folder::manifest::{MANIFEST_FILE, Manifest, Outcome};
-use super::folder::pack::{Form, Member, Withheld, unpack};
+use super::folder::pack::{Form, Member, Withheld, pack, unpack};
 use super::folder::{NAMED_PATHS, kinds, name_list, printable, split};
 use super::{default_mode, users_file};
 use crate::engine::Time;
@@ -33,6 +34,8 @@ pub(in crate::session) struct Imports {
     sources: Arc<Vec<Source>>,
     /// The withheld files that this session has read.
     read: Arc<BTreeSet<usize>>,
+    /// Those that a condition has read. A replay may not repeat that, so their members are marked [`Outcome::Needed`].
+    checked: Arc<BTreeSet<usize>>,
     /// The number of logged accesses that have been collected or skipped.
     seen: u64,
     /// The accesses that the user has yet to be told about.
@@ -71,26 +74,35 @@ impl Imports {
     /// Must precede each input and event, to disregard what views and other copies of the session have read.
     #[inline]
     pub(in crate::session) fn begin_step(&mut self) {
-        self.seen = self.files.access_count();
+        if self.files.access_count() != self.seen {
+            self.collect(
+                self.latest_checks().into_iter().flat_map(|id| [Access::Checked(id), Access::Read(id)]).collect(),
+            );
+        }
+    }
+
+    /// The files that conditions have read since the last input or event.
+    fn latest_checks(&self) -> Vec<usize> {
+        let id = |access| if let Access::Checked(id) = access { Some(id) } else { None };
+        self.files.accesses_since(self.seen).into_iter().filter_map(id).collect()
     }
 
     /// Must follow each input and event.
     #[inline]
     pub(in crate::session) fn end_step(&mut self) {
         if self.files.access_count() != self.seen {
-            self.collect_accesses();
+            self.collect(self.files.accesses_since(self.seen));
         }
     }
 
     #[inline(never)]
-    fn collect_accesses(&mut self) {
-        for access in self.files.accesses_since(self.seen) {
-            if let Access::Read(id) = access
-                && !Arc::make_mut(&mut self.read).insert(id)
-            {
-                continue;
+    fn collect(&mut self, accesses: Vec<Access>) {
+        for access in accesses {
+            match access {
+                Access::Checked(id) => _ = Arc::make_mut(&mut self.checked).insert(id),
+                Access::Read(id) if !Arc::make_mut(&mut self.read).insert(id) => {}
+                _ => _ = self.unreported.insert(access),
             }
-            self.unreported.insert(access);
         }
         self.seen = self.files.access_count();
     }
@@ -100,10 +112,17 @@ impl Imports {
         if inputs.iter().all(|entry| entry.withholding_folder().is_none()) {
             return inputs.clone();
         }
-        let sources = self.read.iter().filter_map(|id| self.sources.get(*id));
-        let read: BTreeSet<(usize, &str)> = sources.map(|source| (source.input, source.name.as_str())).collect();
+        let checks = self.latest_checks();
+        let mut reasons = BTreeMap::new();
+        for (id, source) in self.sources.iter().enumerate() {
+            if self.checked.contains(&id) || checks.contains(&id) {
+                reasons.insert((source.input, source.name.as_str()), Outcome::Needed);
+            } else if self.read.contains(&id) {
+                reasons.insert((source.input, source.name.as_str()), source.withheld.reason);
+            }
+        }
         let entries = inputs.iter().enumerate();
-        Arc::new(entries.map(|(index, entry)| entry.redacted(|name| read.contains(&(index, name)))).collect())
+        Arc::new(entries.map(|(index, entry)| entry.redacted(|name| reasons.get(&(index, name)).copied())).collect())
     }
 
     /// Registers a member of the `folder` that an input imports, and returns the file to store.
@@ -113,6 +132,9 @@ impl Imports {
             self.add_if_manifest(&normalize_path(&format!("{folder}{}", member.path)), content);
             return users_file(content.into(), Time::ZERO);
         };
+        if withheld.reason == Outcome::Needed {
+            Arc::make_mut(&mut self.checked).insert(self.sources.len());
+        }
         let source = Source { input, folder: folder.to_owned(), name: member.path.to_owned(), withheld };
         Arc::make_mut(&mut self.sources).push(source);
         let stand_in = (form == Form::StandIn).then(|| kinds::stand_in(&[], size).into());
@@ -259,6 +281,14 @@ impl Session {
         Some(t!(folder_already_recorded, folder = printable(path), files))
     }
 
+    /// Like [`Self::put_file`], for a confidential text that enters a recording only if it is read. `None` stands for a
+    /// content that a recording lacks.
+    pub(crate) fn put_withheld(&mut self, path: &str, content: Option<&[u8]>, withheld: Withheld) {
+        let (folder, name) = split(path);
+        let member = Member { path: name, content, withheld: Some(withheld) };
+        self.put_file(if folder.is_empty() { "." } else { folder }, &pack(&[member]));
+    }
+
     /// Stores the file or the packed folder of the latest input on some hosts.
     pub(in crate::session) fn keep_file(&mut self, hosts: &[HostId], path: &str, content: &[u8]) {
         let members = match unpack(content) {
@@ -299,7 +329,8 @@ impl Session {
     /// Takes the notes on the private files that have been read, and the hints for the files that the lab lacked.
     pub(in crate::session) fn take_import_notices(&mut self) -> Vec<Text> {
         let accesses = std::mem::take(&mut self.imports.unreported);
-        let mut notices = self.imports.read_notes(&accesses);
+        // A test writes no recording.
+        let mut notices = if self.is_headless { Vec::new() } else { self.imports.read_notes(&accesses) };
         if self.imports.hinted.0 != self.inputs.len() {
             self.imports.hinted = (self.inputs.len(), BTreeSet::new());
         }
@@ -308,7 +339,7 @@ impl Session {
                 Access::Unavailable(id) => self.imports.unavailable_hint(*id),
                 // A command also looks for the file that it is about to create.
                 Access::Missing(path) if !self.is_on_any_host(path) => self.imports.left_out_hint(path),
-                Access::Missing(_) | Access::Read(_) => None,
+                Access::Missing(_) | Access::Read(_) | Access::Checked(_) => None,
             };
             let hinted = &mut self.imports.hinted.1;
             if hint.is_some() && hinted.len() < MAX_HINTS && hinted.insert(access) {

@@ -1,7 +1,7 @@
 //! Carries files from a discarded history into the present.
 
 use super::default_mode;
-use super::folder::confidential::NAMED_FILES;
+use super::folder::NAMED_FILES;
 use super::folder::manifest::MANIFEST_FILE;
 use super::folder::pack::{Member, Withheld, pack};
 use super::folder::{name_list, split};

@@ -1,6 +1,6 @@
 //! What a lab keeps so that it can be repeated with other seeds: its scenario, and the two sides of its comparison.
 
-use super::{Entry, Input};
+use super::Entry;
 use crate::engine::{Duration, Time};
 use crate::session::Session;
 use std::collections::BTreeMap;
@@ -53,17 +53,6 @@ impl ScenarioRun {
         }
         let inputs = inputs[..self.inputs].partition_point(|entry| entry.at.at <= end);
         Some(Self { source: self.source.clone(), inputs, end, is_forked: true })
-    }
-
-    /// The files of `[files]`, by their paths on the hosts.
-    pub(crate) fn files(&self, inputs: &[Entry]) -> BTreeMap<String, String> {
-        let mut files = BTreeMap::new();
-        for entry in &inputs[..self.inputs] {
-            if let Input::Put { path, content } = &entry.input {
-                files.insert(path.clone(), String::from_utf8_lossy(content).into_owned());
-            }
-        }
-        files
     }
 }
 

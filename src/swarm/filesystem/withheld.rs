@@ -80,6 +80,8 @@ pub(crate) struct WithheldFile {
 pub(crate) enum Access {
     /// The content of a withheld file was used. Files are numbered in the order in which they were added.
     Read(usize),
+    /// A condition has used the content. That can happen between the inputs and events of a session.
+    Checked(usize),
     /// The content of a withheld file was needed, but the recording lacks it.
     Unavailable(usize),
     /// Something looked for a host's path that an import has left out.
@@ -208,6 +210,15 @@ impl WithheldFiles {
         };
         self.record(Access::Read(placeholder.id));
         Ok(placeholder.expand(content))
+    }
+
+    /// Like [`Self::read`], for a condition. `None` if `stored` is no placeholder.
+    pub(crate) fn check(&self, stored: &[u8]) -> Option<Result<Arc<[u8]>, String>> {
+        let (placeholder, file) = self.find(stored)?;
+        if file.stand_in.is_none() && file.content.is_some() {
+            self.record(Access::Checked(placeholder.id));
+        }
+        Some(self.read(&stored.into()))
     }
 
     /// Reports a path of a host that was looked for in vain.

@@ -398,6 +398,7 @@ impl Lab {
     fn save_screenshot(&mut self) {
         let mut buffer = Buffer::empty(self.size);
         self.draw(&mut buffer);
+        export::mask(&mut buffer, &self.timeline().recording().confidential_values());
         let name = format!("swarmlab-{}.svg", self.views.snapshot.at);
         self.say(self.labels.render(&t!(ui_saved, file = name)));
         self.files.push((name, export::svg(&buffer, false)));

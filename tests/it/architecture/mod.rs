@@ -25,6 +25,7 @@ const LAYERS: &[(&str, i32)] = &[
     ("raft", 0),
     ("net", 0),
     ("engine", 0),
+    ("confidential", 1),
     ("swarm", 1),
     ("docker", 2),
     ("observe", 2),

@@ -137,12 +137,12 @@ fn an_exported_attempt_names_what_was_put_into_it() {
 
 #[test]
 #[ignore = "slow"]
-fn the_scenarios_of_a_drill_hold_only_configs_and_name_confidential_ones() {
+fn the_scenarios_of_a_drill_hold_no_password_and_name_an_ignored_config() {
     let sandbox = planted("drill");
     let result = sandbox.run("drill app/stack.yml --only drain --seeds 1 --out out", "");
     assert_has(&result.stderr, &format!("out {WARNING}: files/stack-config-1 (site.ini)"));
     assert_private(&sandbox, "out/files/stack-config-1");
-    assert_dummies(&sandbox, "out", "config");
+    assert_dummies(&sandbox, "out", "");
 }
 
 #[test]
@@ -312,9 +312,10 @@ fn an_unfiltered_recording_opens_whole_and_is_guarded_when_it_is_saved_again() {
 }
 
 #[test]
-fn a_shrunk_scenario_names_and_guards_the_confidential_file_that_it_needs() {
+fn a_shrunk_scenario_names_and_guards_an_ignored_file_and_replaces_its_values() {
     let sandbox = Sandbox::empty("folders-shrink");
     sandbox.write("db.env", "PASSWORD=DUMMY_needed\n");
+    sandbox.write(".gitignore", "db.env");
     let scenario = "format = 1\nname = 's'\nduration = '10s'\ncluster = { managers = 1, workers = 1 }\n\
         files = { 'db.env' = 'db.env' }\nstep = [{ at = '1s', run = 'grep -q PASS db.env && kill w1' }]\n\
         expect = [{ always = 'truth.hosts.all(h, h.up)' }]\n";
@@ -322,6 +323,6 @@ fn a_shrunk_scenario_names_and_guards_the_confidential_file_that_it_needs() {
     let result = sandbox.run("sweep s.toml --seeds 1..1 --shrink --out out", "");
     let (_, named) = result.stderr.split_once(&format!("{WARNING}: ")).expect(&result.stderr);
     let file = format!("out/{}", named.lines().next().unwrap());
-    assert_dummies(&sandbox, &file, "needed");
+    assert!(sandbox.read(&file).starts_with("PASSWORD=") && !sandbox.read(&file).contains("DUMMY"));
     assert_private(&sandbox, &file);
 }

@@ -9,6 +9,7 @@ mod drill;
 mod fuzz_readers;
 mod install;
 mod nesting;
+mod passwords;
 mod second_day;
 mod serve;
 mod storage;

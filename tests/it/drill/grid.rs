@@ -133,10 +133,10 @@ fn a_drill_that_fails_on_nothing_admits_two_writers() {
 }
 
 #[test]
-fn an_export_names_a_credential_in_a_command() {
+fn an_export_replaces_a_credential_in_a_command() {
     let sandbox = cases("credential");
     let stack = sandbox.read("key-in-command.yml");
-    for (command, is_named) in [
+    for (command, has_credential) in [
         ("--api-key=dummy-key-1234", true),
         ("sh -c 'serve --requirepass dummy'", true),
         ("--db postgres://app:dummy@db/app", true),
@@ -144,8 +144,9 @@ fn an_export_names_a_credential_in_a_command() {
     ] {
         sandbox.write("a.yml", &stack.replace("--api-key=dummy-key-1234", command));
         let output = sandbox.run("drill a.yml --managers 1 --workers 0 --only quorum --seeds 1..1 --out out", "");
-        assert_eq!(output.stderr.contains("of search"), is_named, "{command}: {}", output.stderr);
-        assert!(!output.stderr.contains("dummy"));
+        let exported = sandbox.read("out/files/stack.yml");
+        assert_eq!(exported.contains("value-1-of-"), has_credential, "{command}: {exported}");
+        assert!(!exported.contains("dummy") && !output.stderr.contains("dummy"), "{exported}");
     }
 }
 

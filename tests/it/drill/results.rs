@@ -109,14 +109,11 @@ fn a_relative_bind_mount_is_read_like_a_config() {
         assert!(report["passed"] == passed && report["not_tested"] == json!([]), "{report:#}");
     }
     assert!(!sandbox.read("out/files/stack.yml").contains("htpasswd"));
-    for secret in ["proxy_set_header Authorization a;", "# http://user:password@api"] {
+    for secret in ["proxy_set_header Authorization \"Bearer hunter2\";", "# http://user:hunter2@api"] {
         sandbox.write("sites/a.conf", &(case("site.conf").replace("backend", "api") + secret));
-        assert!(
-            sandbox
-                .run(&format!("drill bound-nginx.yml {ONE_HOST} --seeds 1..1 --out out"), "")
-                .stderr
-                .contains("a.conf")
-        );
+        sandbox.run(&format!("drill bound-nginx.yml {ONE_HOST} --seeds 1..1 --out out"), "");
+        let config = sandbox.read("out/files/stack-config-1");
+        assert!(config.contains("value-1-of-") && !config.contains("hunter2"), "{config}");
     }
 }
 

@@ -117,7 +117,7 @@ pub(super) fn add(file: &Path, course: Option<&Path>) -> Result<u8, String> {
     let mut sources = incident_sources(course);
     sources.extend(added.clone());
     Catalogue::read(&sources).map_err(|errors| errors[0].render())?;
-    let confidential = Vec::from_iter(crate::command::drill::confidential_configs(&drill).into_values());
+    let confidential = Vec::from_iter(crate::command::drill::hidden_configs(&drill).into_values());
     for (path, text) in &added {
         let path = folder.join(path);
         let written =

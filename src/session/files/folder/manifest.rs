@@ -15,13 +15,14 @@ const MAX_LINES: usize = 500;
 /// What became of a path, and why. The most noteworthy come first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Outcome {
-    /// Written by release 0.5.0: it was copied only because the project refers to it.
+    /// A condition has read it. In a manifest of release 0.5.0, it was copied only because the project refers to it.
     Needed,
     /// It was copied, and starts with `#!` but lacks the execute permission.
     NotExecutable,
     /// Written by release 0.5.0: it may be confidential, and became a stand-in.
     Withheld,
-    Key,
+    /// It looks like a key, an env file or a secret.
+    Confidential,
     Ignored,
     Dependencies,
     Recording,
@@ -36,7 +37,7 @@ const WORDS: [(Outcome, &str); 11] = [
     (Outcome::NotExecutable, "not-executable"),
     (Outcome::Needed, "needed"),
     (Outcome::Withheld, "withheld"),
-    (Outcome::Key, "key"),
+    (Outcome::Confidential, "key"),
     (Outcome::Ignored, "ignored"),
     (Outcome::Dependencies, "dependencies"),
     (Outcome::Recording, "recording"),
@@ -56,7 +57,7 @@ impl Outcome {
     }
 
     pub(crate) fn is_private(self) -> bool {
-        matches!(self, Self::Key | Self::Ignored)
+        matches!(self, Self::Confidential | Self::Ignored)
     }
 
     pub(crate) fn is_stand_in(self) -> bool {
@@ -72,7 +73,7 @@ impl Outcome {
         Some(match self {
             Self::Needed | Self::NotExecutable | Self::Binary => return None,
             Self::Withheld => t!(folder_reason_withheld),
-            Self::Key => t!(folder_reason_key),
+            Self::Confidential => t!(folder_reason_confidential),
             Self::Ignored => t!(folder_reason_ignored),
             Self::Dependencies => t!(folder_reason_dependencies),
             Self::Recording => t!(folder_reason_recording),

@@ -6,6 +6,7 @@
 
 use super::manifest::Outcome;
 use crate::session::{Entry, Input};
+use crate::swarm::filesystem::tree::dir_prefix;
 use std::sync::Arc;
 
 const HEADER: &[u8] = b"\0swarmlab folder\n";
@@ -47,6 +48,12 @@ pub(crate) struct Withheld {
 }
 
 impl Withheld {
+    /// For a confidential text with the permissions that it would get as an ordinary file.
+    pub(crate) fn confidential(content: &[u8]) -> Self {
+        let form = if content.starts_with(b"#!") { Form::Executable } else { Form::Text };
+        Self { size: content.len() as u64, reason: Outcome::Confidential, form }
+    }
+
     fn parse(text: &str) -> Option<Self> {
         let (size, rest) = text.split_once(':')?;
         let (reason, form) = rest.split_once(':')?;
@@ -70,6 +77,20 @@ pub(crate) struct Member<'a> {
 impl<'a> Member<'a> {
     pub(crate) fn new(path: &'a str, content: &'a [u8], withheld: Option<&Withheld>) -> Self {
         Self { path, content: Some(content), withheld: withheld.copied() }
+    }
+
+    /// Its path if the folder is imported as `folder`.
+    pub(crate) fn path_in(&self, folder: &str) -> String {
+        if folder == "." { self.path.to_owned() } else { dir_prefix(folder) + self.path }
+    }
+
+    /// Whether this is the member `earlier`, which may have been read since.
+    fn covers(self, earlier: Self) -> bool {
+        let (Some(new), Some(old)) = (self.withheld, earlier.withheld) else { return self == earlier };
+        let reason = if new.reason == Outcome::Needed { old.reason } else { new.reason };
+        self.path == earlier.path
+            && Withheld { reason, ..new } == old
+            && (earlier.content.is_none() || self.content == earlier.content)
     }
 
     pub(crate) fn is_removal(&self) -> bool {
@@ -136,11 +157,15 @@ impl Entry {
         (content.starts_with(WITHHOLDING_HEADER) || has_removals(content)).then_some(&**content)
     }
 
-    /// This input with the content of only those withheld files whose path `is_kept`.
-    pub(crate) fn redacted(&self, is_kept: impl Fn(&str) -> bool) -> Self {
+    /// This input with the content of only those withheld files for which `kept` gives the reason to store.
+    pub(crate) fn redacted(&self, kept: impl Fn(&str) -> Option<Outcome>) -> Self {
         let Some(mut members) = self.withholding_folder().and_then(unpack) else { return self.clone() };
-        for member in members.iter_mut().filter(|member| member.withheld.is_some() && !is_kept(member.path)) {
-            member.content = None;
+        for Member { path, content, withheld } in &mut members {
+            match (withheld, kept(path)) {
+                (Some(withheld), Some(reason)) => withheld.reason = reason,
+                (Some(_), None) => *content = None,
+                (None, _) => {}
+            }
         }
         self.with_content(pack(&members).into())
     }
@@ -159,9 +184,6 @@ impl Entry {
         let Some(new) = self.withholding_folder().and_then(unpack) else { return false };
         self.with_content(Arc::default()) == earlier.with_content(Arc::default())
             && new.len() == old.len()
-            && new
-                .into_iter()
-                .zip(old)
-                .all(|(new, old)| old == new || (!old.is_removal() && old == Member { content: None, ..new }))
+            && new.into_iter().zip(old).all(|(new, old)| new.covers(old))
     }
 }

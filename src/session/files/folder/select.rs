@@ -1,13 +1,13 @@
 //! Decides what is copied and what is withheld: walks the folder, and reads the files by importance.
 
-use super::confidential::looks_confidential;
+use super::confidential::{ConfidentialFiles, looks_confidential};
 use super::kinds::{self, Role};
 use super::manifest::{MANIFEST_FILE, Outcome};
 use super::pack::{Form, Withheld};
 use super::{Allowance, Budget, FOLDER_BYTES, IGNORE_FILE, IgnoreRules, Item, Listing, Root, Selection, Source, split};
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// Maximum number of files in a copy, besides the private ones.
 const MAX_FILES: usize = 10_000;
@@ -37,10 +37,12 @@ pub(crate) fn select(source: &mut dyn Source, root: Root, budget: &mut Budget) -
     };
     selector.walk();
     selector.follow_links();
+    let links = selector.links();
     let files = std::mem::take(&mut selector.files);
     let (private, public) = files.into_iter().partition(|(path, _)| selector.privacy(path).is_some());
     selector.read_files(public, MAX_FILES, &mut budget.public);
     selector.read_files(private, MAX_PRIVATE_FILES, &mut budget.private);
+    selector.withhold_confidential(&links);
     selector.selection
 }
 
@@ -122,10 +124,41 @@ impl Selector<'_> {
         }
     }
 
+    /// Each symbolic link with its target.
+    fn links(&self) -> Vec<(String, String)> {
+        self.files.iter().filter_map(|(path, file)| Some((path.clone(), file.target.clone()?))).collect()
+    }
+
+    /// Withholds the copied files that look confidential, which may show only in a stack file or in a link to them.
+    fn withhold_confidential(&mut self, links: &[(String, String)]) {
+        let entries = self.selection.entries.iter().map(|(path, content)| (path.as_str(), content.as_slice()));
+        let files = Vec::from_iter(entries.filter(|(_, content)| !content.is_empty() && !kinds::is_stand_in(content)));
+        let confidential = ConfidentialFiles::among(&files);
+        let mut paths = BTreeSet::new();
+        for (link, target) in
+            links.iter().filter(|(link, target)| confidential.contains(link) || confidential.contains(target))
+        {
+            paths.extend([link.as_str(), target.as_str()]);
+        }
+        let is_new = |(path, content): &&(&str, &[u8])| {
+            (confidential.contains(path) || paths.contains(path))
+                && self.privacy(path).is_none()
+                && Role::of(path, content).is_none()
+        };
+        let found =
+            Vec::from_iter(files.iter().filter(is_new).map(|(path, content)| ((*path).to_owned(), content.to_vec())));
+        for (path, content) in found {
+            self.make_private(&path, Outcome::Confidential);
+            match self.selection.withheld.get_mut(&path) {
+                Some(withheld) => withheld.reason = Outcome::Confidential,
+                None => self.classify(&path, &content, None),
+            }
+        }
+    }
+
     /// Lets each link share the fate of its target.
     fn follow_links(&mut self) {
-        let targets = self.files.iter().filter_map(|(path, file)| Some((path.clone(), file.target.clone()?)));
-        for (link, target) in targets.collect::<Vec<_>>() {
+        for (link, target) in self.links() {
             if !self.files.contains_key(&target) {
                 self.files.remove(&link);
                 self.note(&link, Outcome::Unreadable);
@@ -184,7 +217,7 @@ impl Selector<'_> {
                 }
             };
             if is_key {
-                self.make_private(&path, Outcome::Key);
+                self.make_private(&path, Outcome::Confidential);
             } else if self.privacy(folder).is_none() && self.rules.ignores(&path) {
                 self.make_private(&path, Outcome::Ignored);
             }
@@ -243,9 +276,6 @@ impl Selector<'_> {
             return Ok(kinds::stand_in(&head, file.size));
         }
         let content = self.source.read(path, FOLDER_BYTES).ok_or(Outcome::Unreadable)?;
-        if !file.is_essential && kinds::holds_private_key(path, &content) {
-            self.make_private(path, Outcome::Key);
-        }
         if !file.is_essential && kinds::is_binary(&content) {
             replacement = Some(Outcome::Binary);
         }

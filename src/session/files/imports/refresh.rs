@@ -5,7 +5,7 @@
 use super::{manifest_among, mode_of};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
-use crate::session::files::folder::confidential::NAMED_FILES;
+use crate::session::files::folder::NAMED_FILES;
 use crate::session::files::folder::manifest::MANIFEST_FILE;
 use crate::session::files::folder::pack::{Member, pack, unpack};
 use crate::session::files::folder::{NAMED_PATHS, name_list, printable};

@@ -95,7 +95,8 @@ fn check_project(name: &str, rules: &[&str], actions: &[(&str, &str)]) {
     let mut expected: BTreeSet<String> =
         actions.iter().flat_map(|it| it.1.split_whitespace()).map(Into::into).collect();
     for (path, text) in FILES {
-        if !rules.iter().any(|rule| format!("{path}/").starts_with(&format!("{rule}/"))) {
+        let looks_confidential = path.contains(".env") || path == "private/pw.txt";
+        if !looks_confidential && !rules.iter().any(|rule| format!("{path}/").starts_with(&format!("{rule}/"))) {
             expected.extend(marks(text));
         }
     }

@@ -171,6 +171,6 @@ fn screenshots_drills_and_shrunk_scenarios_guard_an_ignored_file() {
         assert_private(&sandbox, file);
     }
     let result = sandbox.run("sweep app/s.toml --seeds 1..1 --shrink --out min", "");
-    let (_, named) = result.stderr.split_once("confidential: ").expect(&result.stderr);
-    assert_private(&sandbox, &format!("min/{}", named.lines().next().unwrap()));
+    assert_has(&result.stderr, "notes.md");
+    assert_dummies(&sandbox, "min", "");
 }

@@ -85,3 +85,28 @@ fn a_committed_image_is_pushed_only_with_credentials() {
     let progress = server.call_with(&push, &auth, "").1;
     assert!(progress.contains(committed["Id"].as_str().unwrap()) && !progress.contains("errorDetail"), "{progress}");
 }
+
+#[test]
+fn a_recorded_server_replaces_the_data_of_a_secret_and_names_a_password_that_it_must_keep() {
+    let mut server = Server::start();
+    let data = BASE64_URL_SAFE.encode("example-secret");
+    let create =
+        |name: &str, data: &str| server.post("/v1.44/secrets/create", &json!({ "Name": name, "data": data })).0;
+    assert_eq!([create("pw", &data), create("empty", ""), create("invalid", "example-secret!")], [201, 400, 400]);
+    assert_eq!(create("large", &BASE64_URL_SAFE.encode("a".repeat(600_000))), 400);
+    assert_eq!(server.call("POST /secrets/create", &format!(r#"{{"Name":"cut","Data":"{data}""#)).0, 400);
+    let update = |data: &str| {
+        let version = &server.get("/secrets/pw")["Version"]["Index"];
+        server.post(&format!("/secrets/pw/update?version={version}"), &json!({ "Name": "pw", "Data": data })).0
+    };
+    assert_eq!([update(&data), update("b3RoZXI=")], [200, 400]);
+    let spec = service("a", json!({ "Image": "nginx", "Env": ["DB_PASSWORD=example-variable"] }));
+    assert_eq!(server.post("/services/create", &spec).0, 201);
+
+    server.process.wait().unwrap();
+    let recording = std::fs::read_to_string(server.path("lab.rec")).unwrap();
+    assert!(!recording.contains(data.trim_end_matches('=')) && !recording.contains("example-secret"));
+    assert!(recording.contains("example-variable"));
+    let mode = std::os::unix::fs::PermissionsExt::mode(&server.path("lab.rec").metadata().unwrap().permissions());
+    assert_eq!(mode & 0o777, 0o600);
+}
