@@ -4,7 +4,7 @@ import { signal } from "@preact/signals";
 import { FIRST_COMPARISON } from "./compare/Comparison";
 import { DrillJob } from "./drill/job";
 import { classify, type Folder } from "./files";
-import type { Catalogue, DrillResult, FindingView, SavedWork, Target } from "./generated";
+import type { Catalogue, DrillResult, FindingView, SavedWork, Target, Upload } from "./generated";
 import { Lab, type Origin, type TabState } from "./lab/lab";
 import { decompress, formatLink, type Link, parseLink, randomSeed } from "./link";
 import { chooseLanguage, language, t } from "./messages";
@@ -156,26 +156,45 @@ export class App {
     if ("source" in content) return this.openUnlinked({ source: content.source }, content.title);
     const { upload } = content;
     if (this.page.value === "drill") return this.drill.load(upload);
-    const lab = this.lab ?? (await this.open({ source: "sandbox" }, { title: t("title_sandbox") }, { sandbox: "" }));
+    if (this.lab) return this.upload(this.lab, upload);
+    // A lab is saved at once, so the files stay in memory until the user has chosen one.
+    const inSandbox = (command?: string) => (): void =>
+      void this.run(async () => {
+        const lab = await this.open({ source: "sandbox" }, { title: t("title_sandbox") }, { sandbox: "" });
+        await this.upload(lab, upload, command === undefined);
+        if (command) lab.send({ run: command });
+      });
+    const [command, ...others] = deployCommands(upload);
+    const actions = [{ message: "open_sandbox", run: inSandbox() }];
+    if (command) actions.unshift(this.drillAction(upload));
+    if (command && !others.length) actions.unshift({ message: "deploy_stack", run: inSandbox(command) });
+    notify(new Problem("dropped", pathsOf(upload).join("\n")), "status", actions);
+  }
+
+  /** Copies dropped files to a lab's hosts. With `offersNext`, a notice says what to do with them. */
+  private async upload(lab: Lab, upload: Upload, offersNext = true): Promise<void> {
     await lab.apply({ upload: { ...upload.files, ...upload.extras } });
     if (upload.notes.length) notify(new Problem("upload_notes", upload.notes.join("\n\n")), "status");
     else dismiss("upload_notes");
-    const stacks = upload.stacks.map(([path]) => path);
-    const paths = Object.keys({ ...upload.files, ...upload.withheld });
+    if (!offersNext) return;
+    const commands = deployCommands(upload);
+    const paths = pathsOf(upload);
     const sharing = sharingActions(lab, paths);
     // Only the task knows under which name a stack must be deployed.
-    if (!stacks.length || lab.lesson) return notify(new Problem("uploaded", paths.join("\n")), "status", sharing);
-    const commands = stacks.map((path) => `docker stack deploy -c ~/${shellWord(path)} app`);
+    if (!commands.length || lab.lesson) return notify(new Problem("uploaded", paths.join("\n")), "status", sharing);
     const deploy = { message: "deploy_stack", run: () => lab.send({ run: commands.join("") }) };
-    const drill = () =>
-      this.run(async () => {
-        this.drill.load(upload);
-        this.go({ drill: "" });
-      });
-    const actions = [...(stacks.length === 1 ? [deploy] : []), { message: "drill_stack", run: drill }];
+    const actions = [...(commands.length === 1 ? [deploy] : []), this.drillAction(upload)];
     // Without a swarm, the project's scripts have to run before its stack can be deployed.
     const offered = lab.picture.value?.cluster.swarms.length ? [...actions, ...sharing] : [...sharing, ...actions];
     notify(new Problem("uploaded_stack", commands.join("\n")), "status", offered);
+  }
+
+  private drillAction(upload: Upload): { message: string; run(): void } {
+    const open = async (): Promise<void> => {
+      this.drill.load(upload);
+      this.go({ drill: "" });
+    };
+    return { message: "drill_stack", run: () => this.run(open) };
   }
 
   /** Plays the run that showed a finding, from the start of its disruption. */
@@ -363,6 +382,11 @@ export class App {
 const attempt = (name: string, resume: boolean): Target => ({
   source: { lesson: { name, student: storage.student() || null, random: randomSeed(), resume } },
 });
+
+const pathsOf = ({ files, withheld }: Upload): string[] => Object.keys({ ...files, ...withheld });
+
+const deployCommands = ({ stacks }: Upload): string[] =>
+  stacks.map(([path]) => `docker stack deploy -c ~/${shellWord(path)} app`);
 
 /** Offers to share a dropped folder that has a Vagrantfile, as `--share` does. */
 function sharingActions(lab: Lab, paths: string[]) {

@@ -6,16 +6,21 @@ import { t } from "./messages";
 import type { Simulator } from "./simulator";
 
 export interface SharedLink {
-  url: string;
   warnings: string[];
+  /** Absent until the user has agreed to share what may be confidential. */
+  url?: string;
+  create(): Promise<string>;
 }
 
 export async function shareLink(lab: Lab, simulator: Simulator): Promise<SharedLink> {
   const { recording, at, view, files, hasInput } = await lab.snapshot();
   // Anyone can rerun a built-in scenario, so its link needs no recording.
   const short = at ? lab.origin.link : undefined;
-  const source = short ?? { recording: await compress(recording) };
-  const fragment = formatLink({ ...source, at: at ?? undefined, view: view ? String(view + 1) : undefined });
+  const create = async (): Promise<string> => {
+    const source = short ?? { recording: await compress(recording) };
+    const fragment = formatLink({ ...source, at: at ?? undefined, view: view ? String(view + 1) : undefined });
+    return location.origin + location.pathname + fragment;
+  };
 
   const warnings = [];
   const confidential = short ? null : await simulator.call("confidential", recording);
@@ -23,5 +28,5 @@ export async function shareLink(lab: Lab, simulator: Simulator): Promise<SharedL
   if (!short && files && files !== confidential) warnings.push(t("share_files", { files }));
   if (!short && hasInput) warnings.push(t("share_input"));
   if (lab.lesson?.student) warnings.push(t("share_student"));
-  return { url: location.origin + location.pathname + fragment, warnings };
+  return { warnings, url: confidential ? undefined : await create(), create };
 }

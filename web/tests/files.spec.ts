@@ -21,8 +21,8 @@ test("a dropped stack file can be deployed", async ({ page }, info) => {
   writeFileSync(file, "\ufeffservices:\r\n  shop:\r\n    image: nginx\r\n");
   await page.goto("");
   await drop(page, file);
-  await click(page, "Pause");
   await click(page, "Deploy it");
+  await click(page, "Pause");
   await paused(page);
   await shows(page, "Creating service app_shop");
   await run(page, "put missing.txt as x");

@@ -68,7 +68,7 @@ for (const way of ["dropped", "chosen"]) {
     );
     expect(recording.length).toBeLessThan(100_000);
     await keepScreenshot(page, "project");
-    const link = await shareLink(page);
+    const link = await shareLink(page, { isConfidential: true });
     await expect(page.locator(".warning").first()).toHaveText(/confidential: \W?library\/\.env\W?$/);
     const linked = gunzipSync(Buffer.from(link.match(/recording=([\w-]+)/)?.[1] ?? "", "base64url")).toString();
     const stored = await page.evaluate(() => Object.values(localStorage).join("\n"));
@@ -112,6 +112,6 @@ test("the link to a project recording of 0.4.0 names its confidential files", as
   await page.goto("");
   await choose(page, "old.rec", old.replace("swarmlab folder\n", "$&5 .ssh/id_ed25519\nDUMMY"));
   await expect(page).toHaveTitle(/old\.rec/);
-  await shareLink(page);
+  await shareLink(page, { isConfidential: true });
   await expect(page.locator(".warning").first()).toHaveText(/confidential: \W?\/vagrant\/\.ssh\/id_ed25519/);
 });

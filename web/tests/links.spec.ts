@@ -19,7 +19,9 @@ test("a shared link restores the lab, and warns about imported files", async ({ 
   await expect(page.locator(".warning")).toHaveCount(0);
   await click(page, "Close");
   await choose(page, "password.txt", "swordfish");
-  const link = await shareLink(page);
+  await expect(page.locator("#notices")).toContainText("on every host");
+  await run(page, "wc -c password.txt");
+  const link = await shareLink(page, { isConfidential: true });
   await expect(page.locator(".warning")).toContainText("password.txt");
   await page.close();
 

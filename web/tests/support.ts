@@ -138,8 +138,9 @@ export async function expectNoViolations(page: Page) {
 export const keepScreenshot = (page: Page, name: string) =>
   page.screenshot({ path: test.info().outputPath(`${name}.png`), animations: "disabled" });
 
-export async function shareLink(page: Page) {
+export async function shareLink(page: Page, { isConfidential = false } = {}) {
   await click(page, "Share");
+  if (isConfidential) await click(page, "Create the link anyway");
   return page.getByRole("textbox", { name: "Link" }).inputValue();
 }
 

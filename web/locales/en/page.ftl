@@ -110,10 +110,11 @@ student_about = If you will hand in your work, enter your id before you start. I
 student_skip = Practise without an id
 share_title = Share this lab
 share_about = Anyone with the link gets a copy of this lab, including every command that you typed.
-share_confidential = The link contains files that may be confidential: { $files }
+share_confidential = The link contains files or commands that may be confidential: { $files }
 share_files = The link contains these imported files: { $files }. Check them for passwords and keys.
 share_input = The link contains files copied with `put`, or input that you gave to commands. Check it for passwords and keys.
 share_student = The link contains your student id and your answers.
+share_create = Create the link anyway
 share_link = Link
 share_length = Characters: { $count }
 share_copy = Copy link
@@ -123,11 +124,13 @@ copy_failed = The browser denied clipboard access. Select the text and copy it.
 ## Notices
 
 notices = Notices
+dropped = Choose where to use these files. A drill stores nothing, whereas a sandbox is saved in this browser.
+open_sandbox = Copy to a sandbox
 deploy_stack = Deploy it
 drill_stack = Test it in a drill
 uploaded = These files are now in the home folder on every host:
 upload_notes = To include a file that was left out, drop it by itself.
-download_confidential = The downloaded recording contains files that may be confidential:
+download_confidential = The downloaded recording contains files or commands that may be confidential:
 uploaded_stack = Your files are now in the home folder on every host. To deploy the stack, run:
 share_vagrant = Share at /vagrant
 share_vagrant_confirm = This replaces the files in /vagrant, including any that you have edited in the lab. Replace them?

@@ -1,8 +1,9 @@
 // The modal dialogs. Each is open for as long as it is rendered.
 
-import type { ComponentChildren } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { t } from "../messages";
+import { report } from "../notices";
 import type { SharedLink } from "../share";
 import { student } from "../storage";
 import { copy } from "../transfer";
@@ -60,17 +61,47 @@ export function StudentDialog({ onClose }: { onClose(id?: string): void }) {
   );
 }
 
-export function ShareDialog({ link: { url, warnings }, onClose }: { link: SharedLink; onClose(): void }) {
-  const [status, setStatus] = useState("share_length");
+export function ShareDialog({ link, onClose }: { link: SharedLink; onClose(): void }) {
+  const [url, setUrl] = useState(link.url);
+  const create = (): Promise<void> =>
+    link.create().then(setUrl, (error) => {
+      report(error);
+      onClose();
+    });
   return (
     <Dialog title={t("share_title")} onClose={onClose}>
       <p>{t("share_about")}</p>
-      {warnings.map((text) => (
+      {link.warnings.map((text) => (
         <p key={text} class="warning">
           {text}
         </p>
       ))}
-      <input aria-label={t("share_link")} value={url} readOnly onFocus={(event) => event.currentTarget.select()} />
+      {url ? (
+        <CreatedLink url={url} />
+      ) : (
+        <div class="buttons">
+          <Submit value="cancel" primary />
+          <Button label={t("share_create")} onClick={create} />
+        </div>
+      )}
+    </Dialog>
+  );
+}
+
+function CreatedLink({ url }: { url: string }): JSX.Element {
+  const [status, setStatus] = useState("share_length");
+  const field = useRef<HTMLInputElement>(null);
+  // The button that had the focus may just have been replaced.
+  useLayoutEffect(() => field.current?.focus(), []);
+  return (
+    <>
+      <input
+        ref={field}
+        aria-label={t("share_link")}
+        value={url}
+        readOnly
+        onFocus={(event) => event.currentTarget.select()}
+      />
       <div class="buttons">
         <Button
           class="primary"
@@ -80,6 +111,6 @@ export function ShareDialog({ link: { url, warnings }, onClose }: { link: Shared
         <Submit value="close" />
         <small aria-live="polite">{t(status, { count: url.length })}</small>
       </div>
-    </Dialog>
+    </>
   );
 }
