@@ -132,6 +132,11 @@ impl ConfidentialValues {
         self.searcher.take();
     }
 
+    pub(crate) fn without_common(mut self) -> Self {
+        self.known.retain(|_, known| !known.is_common);
+        self
+    }
+
     pub(crate) fn extend(&mut self, other: &Self) {
         for (value, known) in &other.known {
             if !self.known.contains_key(value) {

@@ -223,8 +223,9 @@ impl<'a> Grader<'a> {
             grade.outcome = Outcome::Open;
             restored.remarks.push(t!(grade_below_pass_mark, percent = self.pass_mark));
         }
-        // Only what the student has written is masked, because a password may equal a student's id.
-        let confidential = recording.confidential_values();
+        // Only what the student has written is masked, because a password may equal a student's id. A common one, such as
+        // `example`, is the lesson's own.
+        let confidential = recording.confidential_values().without_common();
         let mut trials = self.trials(&restored);
         let mut activity = activity(&restored);
         let lines = activity.iter_mut().flat_map(|step| &mut step.lines).map(|line| &mut line.text);

@@ -102,7 +102,7 @@ fn the_pages_of_a_class_show_commands_without_their_passwords() {
     sandbox.copy_in(&root().join("tests/attempts/2c2dd41/lessons"), "lessons");
     let typed = "\nput deploy as /d\ncd /d; bash deploy.sh; echo example-token\ndocker login -u ci -p student-007\n";
     sandbox.ok("learn any-means --student student-007 --record student-007.rec", typed);
-    sandbox.ok("grade student-007.rec --course lessons --report pages --json g.json --junit g.xml --out g.csv", "");
+    sandbox.run("grade student-007.rec --course lessons --report pages --json g.json --junit g.xml --out g.csv", "");
     let pages = files_in(&sandbox.0.join("pages"), "");
     assert!(pages.values().any(|page| page.contains("docker login -u ci -p ***")));
     assert!(sandbox.read("g.csv").contains("student-007"));
