@@ -217,6 +217,11 @@ fn a_recording_with_a_typed_password_is_for_its_owner_and_says_so() {
             assert_for_owner(&sandbox, &file);
         }
     }
+    sandbox.edit("leak.toml", "files =", "vars = { API_KEY = 'none' }\nfiles =");
+    sandbox.edit("leak.toml", "cd deploy && bash deploy.sh", "echo $API_KEY > key");
+    let played = sandbox.run("play leak.toml --plain --set API_KEY=example-typed --record set.rec", "");
+    assert!(played.stderr.contains("API_KEY"), "{}", played.stderr);
+    assert_for_owner(&sandbox, "set.rec");
     let ordinary = sandbox.run("shell --record plain.rec", "docker swarm join-token -q worker > /dev/null\n");
     assert_eq!(ordinary.stderr, "");
 }

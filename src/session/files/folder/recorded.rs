@@ -94,7 +94,7 @@ impl Recording {
         for (path, answer) in files.iter().filter(|(path, _)| is_login(path)) {
             values.add_file(path, &kinds::decode(answer));
         }
-        for (_, line) in self.typed_lines(0) {
+        for line in self.typed_lines(0).map(|(_, line)| line).chain(self.overrides()) {
             for credential in credentials::find(line).into_iter().filter(|it| !is_common(&line[it.value.clone()])) {
                 values.add_variable(credential.name, &line[credential.value]);
             }
@@ -113,6 +113,11 @@ impl Recording {
             Input::Typed { text, .. } => Some((index, &**text)),
             _ => None,
         })
+    }
+
+    /// The `--set` arguments of its scenario.
+    fn overrides(&self) -> impl Iterator<Item = &str> {
+        self.setup.scenario.iter().flat_map(|run| &run.source.overrides).map(String::as_str)
     }
 
     /// Each credential in the lines from this input on, as `` `docker login` (password)``.
@@ -138,7 +143,7 @@ impl Recording {
 }
 
 /// Scans the successive recordings of a session. It reads a line once, and the files only after an import, an edit or the
-/// first read of a private file.
+/// first read of a withheld file.
 #[derive(Default)]
 pub(crate) struct Scanner {
     /// The inputs with content in the last scanned recording.
@@ -166,6 +171,8 @@ impl Scanner {
             self.credentials.clear();
         }
         self.credentials.extend(recording.typed_credentials(first));
+        let set = recording.overrides().flat_map(credentials::find);
+        self.credentials.extend(set.map(|credential| format!("`--set` ({})", credential.name)));
         self.last_line = recording.typed_lines(0).last().map(|(index, line)| (index, line.to_owned()));
         [self.files.clone(), recording.embedded_traces(), self.credentials.iter().cloned().collect()].concat()
     }
