@@ -38,6 +38,14 @@ pub(crate) fn has_placeholder(text: &str) -> bool {
     text.contains("value-") && text.contains("-of-")
 }
 
+/// Whether a text is one such value, and nothing else.
+pub(crate) fn is_placeholder(text: &str) -> bool {
+    let Some((number, name)) = text.strip_prefix("value-").and_then(|rest| rest.split_once("-of-")) else {
+        return false;
+    };
+    number.parse::<usize>().is_ok() && name.chars().all(|c| c.is_ascii_alphanumeric() || "_.-".contains(c))
+}
+
 /// Whether a value is confidential for certain, or only because of the file that it is in.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Evidence {

@@ -31,7 +31,9 @@ pub mod engine {
 
 pub mod scenario {
     pub use crate::scenario::{ExpectationOutcome, ScenarioErrors};
-    pub use crate::scenario::{definition::*, gauge::*, image::*, limits::*, overrides::*, step::*, threshold::*};
+    pub use crate::scenario::{
+        definition::*, files::*, gauge::*, image::*, limits::*, overrides::*, step::*, threshold::*,
+    };
     pub use run::Observations;
 
     expose!(crate::scenario: chaos, compare, shrink, sweep, write);

@@ -27,7 +27,7 @@ mod cluster;
 pub(crate) mod compare;
 pub(crate) mod definition;
 mod expect;
-mod files;
+pub(crate) mod files;
 pub(crate) mod first_minute;
 pub(crate) mod gauge;
 pub(crate) mod image;

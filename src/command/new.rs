@@ -97,7 +97,7 @@ fn copies(path: &Path, name: &str, from: Option<&Path>) -> Result<Vec<NewFile>, 
     let mut files = vec![NewFile { path: path.to_owned(), text, has_placeholders: false, confidential: Vec::new() }];
     let Some(source) = &source else { return Ok(files) };
     let mut texts = BTreeMap::new();
-    for local in plan.files.values().chain(&traces.take()) {
+    for local in plan.files.values().map(|file| &file.name).chain(&traces.take()) {
         let found = source.files(local).map_err(|problem| format!("{local}: {problem}"))?;
         texts.extend(found.into_iter().map(|(suffix, text)| (format!("{local}{suffix}"), text)));
     }

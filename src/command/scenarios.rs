@@ -241,7 +241,7 @@ pub fn input_files(scenario: &Path, plan: &Scenario) -> Vec<PathBuf> {
         let local = scenario.with_file_name(local.as_str().unwrap_or_default());
         let prefix = format!("{on_host}/");
         // A folder such as `.` also holds the reports of an earlier run.
-        let members = plan.files.iter().filter(|(_, text)| !super::output::is_report(text));
+        let members = plan.files.iter().filter(|(_, file)| !super::output::is_report(file.content()));
         inputs.extend(members.filter_map(|(path, _)| Some(local.join(path.strip_prefix(&prefix)?))));
         inputs.push(local);
     }

@@ -11,6 +11,8 @@ const ENDINGS: &str = "apikey authorization basicauth.users credential credentia
     requirepass secret secret_key_base token";
 /// Words that end such a name after another word, or in capitals. Alone, `key` and `pass` have other meanings.
 const LAST_WORDS: &str = "auth key pass pin pw pwd salt";
+/// A name with one of these anywhere may be that of a credential, as `ACCESS_CODE` is and `KEYBOARD` is not.
+const DOUBTFUL_PARTS: &str = "code cred key pass pin pw salt secret token";
 /// Directives that take a credential after a space.
 const DIRECTIVES: &str = "auth_pass insecure-password masterauth password requirepass";
 /// How the password hashes of Apache, Caddy and crypt start.
@@ -93,6 +95,12 @@ pub(super) fn is_sensitive(name: &str) -> bool {
     ENDINGS.split(' ').any(|ending| lower.ends_with(ending))
         || (is_among(last, LAST_WORDS) && (last != lower || is_capitalised) && name != "PWD")
         || (is_capitalised && lower.ends_with("pass") && !lower.ends_with("bypass"))
+}
+
+/// Like [`is_sensitive`], for a caller that loses little by replacing a harmless value.
+pub(crate) fn may_be_sensitive(name: &str) -> bool {
+    let lower = name.to_ascii_lowercase();
+    is_sensitive(name) || (!name.ends_with("_FILE") && DOUBTFUL_PARTS.split(' ').any(|part| lower.contains(part)))
 }
 
 fn is_among(word: &str, list: &str) -> bool {

@@ -12,6 +12,7 @@ use super::{images, labels, traffic};
 use crate::engine::Duration;
 use crate::report::shell_word;
 use crate::scenario::Scenario;
+use crate::scenario::files::ScenarioFile;
 use crate::session::REBOOT_OUTAGE;
 use crate::swarm::api::UpdateConfig;
 use crate::swarm::filesystem::STAND_INS;
@@ -346,7 +347,7 @@ impl<'a> Setup<'a> {
         let tail = format!("{}\n{}", cluster.toml, images::tables(cluster, &deployed));
         let text = scenario("deployment", ready, [&head, "", &tail]);
         let mut plan = Scenario::parse("the generated scenario", &text).map_err(|errors| errors.render())?;
-        plan.files = files().map(|(path, content)| (path.clone(), content.clone())).collect();
+        plan.files = files().map(|(path, content)| (path.clone(), ScenarioFile::new(path, content.clone()))).collect();
         let (deployment, reaction_time) = (Arc::new(Deployment::new(plan)), reaction_time(stacks[stacks.len() - 1]));
         Ok(Self { cluster, head, tail, start, deployed, deployment, reaction_time })
     }

@@ -2,15 +2,12 @@
 
 use super::extension;
 use super::source::File;
-use crate::confidential::credentials::ARGUMENT_SEPARATOR;
+use crate::confidential::credentials::{ARGUMENT_SEPARATOR, may_be_sensitive};
 use crate::confidential::{ConfidentialValues, is_common};
 use crate::observe::needs::{host_variable, is_service_name};
 use crate::swarm::daemon::image::record::{is_database_choice, is_database_variable, scheme_and_address};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
-
-/// A variable whose name contains one of these is replaced whatever its value.
-const SENSITIVE_NAMES: &[&str] = &["CODE", "CRED", "KEY", "PASS", "PIN", "PW", "SALT", "SECRET", "TOKEN"];
 
 /// Further uses of variables are interpolated, but not reported.
 const MAX_REFERENCES: usize = 10_000;
@@ -92,7 +89,7 @@ impl Redactor {
     /// tell that it names none.
     pub fn environment(&mut self, name: &str, value: &str, marks_unknown: bool) -> String {
         let redacted = self.variable(name, value);
-        if redacted == value || is_database_variable(name) || is_sensitive(name) {
+        if redacted == value || is_database_variable(name) || may_be_sensitive(name) {
             return redacted;
         }
         let (scheme, address) = scheme_and_address(value).unwrap_or(("", value));
@@ -137,7 +134,7 @@ impl Redactor {
             || is_database_choice(name, value)
             || value.starts_with("/run/secrets/")
             || (name.ends_with("_FILE") && value.starts_with('/'));
-        if value.is_empty() || (is_harmless && !is_sensitive(name)) {
+        if value.is_empty() || (is_harmless && !may_be_sensitive(name)) {
             value.to_owned()
         } else {
             self.placeholder(name, value)
@@ -149,10 +146,6 @@ impl Redactor {
 fn arguments(command: &Value) -> String {
     let words = command.as_array().into_iter().flatten().filter_map(Value::as_str);
     words.fold(ARGUMENT_SEPARATOR.to_string(), |text, word| format!("{text}{word}{ARGUMENT_SEPARATOR}"))
-}
-
-fn is_sensitive(name: &str) -> bool {
-    !name.ends_with("_FILE") && SENSITIVE_NAMES.iter().any(|word| name.to_uppercase().contains(word))
 }
 
 /// Whether the value below these keys goes to the application or to a driver.

@@ -8,6 +8,7 @@ use super::{FileErrors, Language, Lesson, LessonText, Problem, Sources, text};
 use crate::docker;
 use crate::i18n::Locale;
 use crate::observe::nearest;
+use crate::scenario::files::ScenarioFile;
 use crate::scenario::read::{File, Table};
 use crate::session::shell::parse_script;
 use crate::shell::syntax::{Command, List};
@@ -216,7 +217,8 @@ impl Reader<'_> {
             let message = format!("the lesson id is {:?} here but {entry_id:?} in course.toml", lesson.id);
             problems.push(Problem::new(at, message));
         }
-        for (on_host, local) in std::mem::take(&mut lesson.start.files) {
+        for (on_host, file) in std::mem::take(&mut lesson.start.files) {
+            let local = file.name;
             let files = imported(self.sources, &format!("{folder}/{local}"), &on_host);
             if files.is_empty() {
                 let message = format!("[files] {on_host:?}: {local} was not found in the lesson's folder");
@@ -240,10 +242,11 @@ impl Reader<'_> {
 }
 
 /// The file at `path`, or the files in that folder, each with its path on the hosts.
-pub(super) fn imported(sources: &Sources, path: &str, on_host: &str) -> Vec<(String, String)> {
+pub(super) fn imported(sources: &Sources, path: &str, on_host: &str) -> Vec<(String, ScenarioFile)> {
     let file = |(name, text): (&String, &String)| {
         let suffix = name.strip_prefix(path.trim_end_matches('/'))?;
-        (suffix.is_empty() || suffix.starts_with('/')).then(|| (format!("{on_host}{suffix}"), text.clone()))
+        (suffix.is_empty() || suffix.starts_with('/'))
+            .then(|| (format!("{on_host}{suffix}"), ScenarioFile::new(name, text.clone())))
     };
     sources.iter().filter_map(file).collect()
 }

@@ -65,8 +65,8 @@ impl Guide {
         // Close the image catalogue, so that a mistyped image name fails.
         config.catalogue.close();
         let mut session = Session::new(&config);
-        for (path, content) in &lesson.start.files {
-            session.put_file(path, content.as_bytes());
+        for (path, file) in &lesson.start.files {
+            session.put_file(path, file.content().as_bytes());
         }
         let host = session.world().host_named(&lesson.on).ok_or("the lesson has no host")?;
         let teacher = session.open(host, None);

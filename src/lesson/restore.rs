@@ -28,7 +28,8 @@ pub fn revision(entry: &Entry, sources: &Sources, number: u32) -> Option<Arc<Les
     let folder = &entry.folder;
     let path = format!("{folder}/revisions/{number}.toml");
     let mut lesson = parse_lesson(&path, sources.get(&path)?).ok()?;
-    for (on_host, local) in std::mem::take(&mut lesson.start.files) {
+    for (on_host, file) in std::mem::take(&mut lesson.start.files) {
+        let local = file.name;
         let paths = [format!("{folder}/revisions/{number}/{local}"), format!("{folder}/{local}")];
         let mut found = paths.iter().map(|path| super::course::imported(sources, path, &on_host));
         lesson.start.files.extend(found.find(|files| !files.is_empty())?);

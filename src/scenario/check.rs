@@ -9,6 +9,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::files::ScenarioFile;
 use super::problem::{Problem, ScenarioErrors};
 use super::read::{File, Table};
 use super::text::SpannedText;
@@ -235,7 +236,7 @@ pub(crate) fn lines(file: &File, cluster: &Cluster, run: &SpannedText) {
     CommandChecker { file, cluster: Some(cluster) }.lines(run);
 }
 
-fn files(file: &File, top: &Table) -> BTreeMap<String, String> {
+fn files(file: &File, top: &Table) -> BTreeMap<String, ScenarioFile> {
     let mut files = BTreeMap::new();
     for (name, local) in top.texts("files") {
         let outside = local.text.starts_with('/') || local.text.split(['/', '\\']).any(|part| part == "..");
@@ -249,7 +250,7 @@ fn files(file: &File, top: &Table) -> BTreeMap<String, String> {
             file.problem(Problem::new(local.span, format!("more than {MAX_FILES} files")).label("exceeds the limit"));
             break;
         }
-        files.insert(name, local.text);
+        files.insert(name, ScenarioFile::unread(local.text));
     }
     files
 }

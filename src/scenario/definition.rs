@@ -2,6 +2,7 @@
 
 use super::chaos::{self, Injection};
 use super::check::{self, ReadFile};
+use super::files::ScenarioFile;
 use super::run::{self, PlannedFaults, Run, RunOptions};
 use super::warning::WarningKind;
 use super::workload::hosts::HostFile;
@@ -13,7 +14,6 @@ use super::{
 use crate::confidential::ConfidentialValues;
 use crate::engine::Duration;
 use crate::predicate::Condition;
-use crate::session::folder::pack::Withheld;
 use crate::session::{ScenarioSource, Session, Wording};
 use crate::swarm::daemon::image::{Catalogue, Contents, ImageBehaviour};
 use crate::swarm::scheduler::Policy;
@@ -54,14 +54,8 @@ pub struct Scenario {
     pub cluster: Cluster,
     /// Image definitions in addition to the built-in catalogue.
     pub images: BTreeMap<String, ImageBehaviour>,
-    /// Files to put on the hosts: the path on the host, mapped to the name of a real file, or after
-    /// `Self::read_files` to its content.
-    pub files: BTreeMap<String, String>,
-    /// The name of the real file behind each of those, once they have been read.
-    pub(crate) real_names: BTreeMap<String, String>,
-    /// The confidential files, which a recording of a run holds only if they are read. One that comes from such a recording
-    /// may have no content in `files`.
-    pub(super) withheld: BTreeMap<String, Withheld>,
+    /// The files to put on the hosts, by their paths there.
+    pub files: BTreeMap<String, ScenarioFile>,
     /// The values of those files and of `[vars]` that no report may show.
     pub(crate) confidential: Arc<ConfidentialValues>,
     /// The steps, in file order.

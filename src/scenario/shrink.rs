@@ -9,6 +9,7 @@ mod oracle;
 mod placeholders;
 
 use super::Scenario;
+use super::files::ScenarioFile;
 use super::run::RunOptions;
 use super::sweep::{Ending, Trial};
 use crate::engine::Duration;
@@ -103,14 +104,10 @@ pub fn shrink(plan: &Scenario, options: &RunOptions, cancelled: &dyn Fn() -> boo
     let mut search = Search { original: &original, oracle, best, symptom, cancelled };
     search.run();
     let complete = !search.is_exhausted();
-    let mut shareable = search.without_confidential_values()?;
-    let copy = |(path, on_host): (String, &String)| CopiedFile {
-        path,
-        original: plan.real_names.get(on_host).unwrap_or(on_host).clone(),
-        content: shareable.files.remove(on_host),
-    };
+    let shareable = search.without_confidential_values()?;
+    let copy = |(path, file): (String, ScenarioFile)| CopiedFile { path, original: file.name, content: file.text };
     let mut shrunk = Shrunk {
-        files: original.copy_names().zip(plan.files.keys()).map(copy).collect(),
+        files: original.copy_names().zip(shareable.files.into_values()).map(copy).collect(),
         text: shareable.text,
         check: check.to_owned(),
         before,

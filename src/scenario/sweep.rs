@@ -103,7 +103,8 @@ pub(crate) fn digest_of(plan: &Scenario) -> String {
     schedule
         .extend(plan.host_files.iter().flat_map(|file| file.to_tables(&toml::Table::new())).map(|it| it.to_string()));
     let document = plan.document().to_string();
-    digest(&[&document, &schedule].into_iter().chain(plan.files.values()).map(String::as_str).collect::<Vec<_>>())
+    let files = plan.files.values().filter_map(|file| file.text.as_ref());
+    digest(&[&document, &schedule].into_iter().chain(files).map(String::as_str).collect::<Vec<_>>())
 }
 
 /// One part of a distributed sweep: shard I of N runs every N-th seed, starting with the I-th.

@@ -6,6 +6,7 @@ pub(super) mod output;
 pub(super) mod pace;
 pub(super) mod user_terminal;
 
+use super::Recording;
 use super::interpreter::login;
 use super::shell::LocatedError;
 use crate::docker::{Client, PreparedCommand, PromptKind};
@@ -24,6 +25,7 @@ use crate::swarm::rules::Rules;
 use crate::swarm::world::ClientEvent;
 use crate::swarm::world::event::ClientId;
 use output::Output;
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -46,6 +48,15 @@ impl Chunk {
     /// differently.
     pub fn lines(&self) -> impl Iterator<Item = (&str, bool)> {
         self.text.split_inclusive('\n').map(|line| (line, self.stderr && line.starts_with("swarmlab: ")))
+    }
+
+    /// Masks the confidential values of a recording in swarmlab's own notes. What a command prints stays as on a real host.
+    pub(crate) fn mask_notes(chunks: &mut [Self], recording: impl FnOnce() -> Recording) {
+        let values = LazyCell::new(|| recording().confidential_values());
+        for chunk in chunks {
+            let lines = chunk.lines().map(|(line, is_note)| if is_note { values.mask(line) } else { line.into() });
+            chunk.text = lines.collect();
+        }
     }
 }
 

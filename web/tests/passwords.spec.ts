@@ -60,8 +60,7 @@ test("a drill of dropped files stores, downloads and shares no password", async 
   await paused(page);
   const recording = await download(page, "Download");
   expect(recording).toContain("--requirepass");
-  // The placeholder of the secret is a file that looks confidential.
-  const link = linked(await shareLink(page, { isConfidential: true }));
+  const link = linked(await shareLink(page));
   for (const text of [report, recording, link, await stored(page)]) expect(dummies(text)).toEqual([]);
 });
 

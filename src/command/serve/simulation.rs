@@ -10,7 +10,6 @@ use crate::session::Chunk;
 use crate::session::{MAX_RECORDING_BYTES, Session, Stop, TerminalId};
 use crate::swarm::api::time::EPOCH_UNIX_SECONDS;
 use serde_json::json;
-use std::cell::LazyCell;
 use std::sync::mpsc::Receiver;
 use std::time::{Duration as RealDuration, Instant, UNIX_EPOCH};
 use tokio::sync::mpsc::Sender;
@@ -270,13 +269,9 @@ impl Simulation {
 
     /// The new output of a `ctl` job as JSON lines. The last line has its exit status.
     fn control_output(&mut self, job: &Running, timed_out: bool) -> ResponsePart {
-        let chunks = self.session.take_output(job.terminal);
-        let confidential = LazyCell::new(|| self.session.recording().confidential_values());
-        let record = |chunk: &Chunk| {
-            let lines =
-                chunk.lines().map(|(line, is_notice)| if is_notice { confidential.mask(line) } else { line.into() });
-            json!({ (if chunk.stderr { "stderr" } else { "stdout" }): lines.collect::<String>() })
-        };
+        let mut chunks = self.session.take_output(job.terminal);
+        Chunk::mask_notes(&mut chunks, || self.session.recording());
+        let record = |chunk: &Chunk| json!({ (if chunk.stderr { "stderr" } else { "stdout" }): chunk.text });
         let mut records = Vec::from_iter(chunks.iter().map(record));
         let (mut part, terminal) = (ResponsePart::default(), self.session.terminal(job.terminal));
         if timed_out || terminal.is_idle() {

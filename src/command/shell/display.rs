@@ -5,7 +5,6 @@ use crate::command::{printable, stdout};
 use crate::i18n::Text;
 use crate::session::Chunk;
 use regex::Regex;
-use std::cell::LazyCell;
 use std::io::Write;
 use std::sync::LazyLock;
 
@@ -44,12 +43,11 @@ impl ShellFrontend<'_> {
     }
 
     pub(super) fn show(&self, chunks: &[Chunk]) {
-        let confidential = LazyCell::new(|| self.timeline.recording().confidential_values());
+        let mut chunks = chunks.to_vec();
+        Chunk::mask_notes(&mut chunks, || self.timeline.recording());
         for chunk in chunks {
             let lines = chunk.lines().map(|(line, is_notice)| {
-                // What a command prints stays as on a real host.
-                let line = if is_notice { confidential.mask(line) } else { line.into() };
-                let line = if self.filters_output { filter_controls(&line) } else { line.into_owned() };
+                let line = if self.filters_output { filter_controls(line) } else { line.to_owned() };
                 if is_notice { self.dimmed(&line) } else { line }
             });
             emit(chunk.stderr, &lines.collect::<String>());

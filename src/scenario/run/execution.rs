@@ -39,7 +39,7 @@ impl<'a> Execution<'a> {
         let planned = plan.plan_faults(&config);
         let mut runner = Runner::new(plan, &config, &planned.faults);
         // `why` and `journalctl` read the trace, and a step must give the same result in a sweep as in a single run.
-        let scripts = plan.steps.iter().map(|step| &*step.run).chain(plan.files.values().map(|content| &**content));
+        let scripts = plan.steps.iter().map(|step| &*step.run).chain(plan.files.values().map(|file| file.content()));
         let mut words = scripts.flat_map(|script| script.split(|c: char| !c.is_alphanumeric()));
         let mut session =
             Session::with_trace(&config, options.trace || words.any(|word| matches!(word, "why" | "journalctl")));

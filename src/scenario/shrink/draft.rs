@@ -249,7 +249,7 @@ impl<'a> Original<'a> {
     pub(super) fn keeps_labels(&self, draft: &Draft) -> bool {
         let mut texts = vec![self.checked_text()];
         texts.extend(self.included_actions(draft).into_iter().map(|action| action.text.as_str()));
-        texts.extend(self.plan.files.values().map(String::as_str));
+        texts.extend(self.plan.files.values().map(|file| file.content()));
         let mut removed = BTreeSet::new();
         let mut kept = BTreeSet::new();
         for host in &self.plan.cluster.hosts {

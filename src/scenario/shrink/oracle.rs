@@ -3,6 +3,7 @@
 use super::draft::{Draft, Original, Target, mentions};
 use crate::engine::{Duration, Time};
 use crate::observe::{Root, View, WorldView};
+use crate::scenario::files::ScenarioFile;
 use crate::scenario::run::RunOptions;
 use crate::scenario::sweep::{Replay, Trial, digest};
 use crate::scenario::{Expectation, ExpectationOutcome, Run, Scenario, When};
@@ -148,7 +149,7 @@ impl<'a> Oracle<'a> {
         draft: &Draft,
         real: &Symptom,
         text: &str,
-        files: &BTreeMap<String, String>,
+        files: &BTreeMap<String, ScenarioFile>,
     ) -> bool {
         let Some(mut plan) = self.load(text) else { return false };
         plan.files.clone_from(files);
@@ -173,7 +174,6 @@ impl<'a> Oracle<'a> {
     fn load(&self, text: &str) -> Option<Scenario> {
         let mut plan = Scenario::parse("candidate", text).ok()?;
         plan.files.clone_from(&self.original.plan.files);
-        plan.withheld.clone_from(&self.original.plan.withheld);
         Some(plan)
     }
 

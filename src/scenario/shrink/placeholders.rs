@@ -1,13 +1,14 @@
 //! Replaces the confidential values of a shrunk scenario, as far as its failure stays the same.
 
 use super::Search;
+use crate::scenario::files::ScenarioFile;
 use std::collections::BTreeMap;
 
 /// A shrunk scenario that can be handed on.
 pub(super) struct Shareable {
     pub text: String,
-    /// By their paths on the hosts. It lacks those in which the failure depends on a confidential value.
-    pub files: BTreeMap<String, String>,
+    /// By their paths on the hosts. One in which the failure depends on a confidential value has no text.
+    pub files: BTreeMap<String, ScenarioFile>,
 }
 
 impl Search<'_> {
@@ -17,7 +18,10 @@ impl Search<'_> {
         let replaced = |text: &str| plan.confidential.with_placeholders(text).into_owned();
         let real_text = self.original.render(&self.best);
         let mut text = replaced(&real_text);
-        let mut files: BTreeMap<_, _> = plan.files.iter().map(|(path, it)| (path.clone(), replaced(it))).collect();
+        let mut files = plan.files.clone();
+        for file in files.values_mut() {
+            file.text = file.text.as_deref().map(replaced);
+        }
         if (text == real_text && files == plan.files) || self.fails_alike(&text, &files) {
             return Ok(Shareable { text, files });
         }
@@ -29,18 +33,20 @@ impl Search<'_> {
             text = real_text;
         }
         let mut left_out = Vec::new();
-        for (path, content) in replaced_files.into_iter().filter(|(path, content)| *content != plan.files[path]) {
-            files.insert(path.clone(), content);
+        for (path, file) in replaced_files.into_iter().filter(|(path, file)| *file != plan.files[path]) {
+            files.insert(path.clone(), file);
             if !self.fails_alike(&text, &files) {
                 files.insert(path.clone(), plan.files[&path].clone());
                 left_out.push(path);
             }
         }
-        files.retain(|path, _| !left_out.contains(path));
+        for (_, file) in files.iter_mut().filter(|(path, _)| left_out.contains(path)) {
+            file.text = None;
+        }
         Ok(Shareable { text, files })
     }
 
-    fn fails_alike(&mut self, text: &str, files: &BTreeMap<String, String>) -> bool {
+    fn fails_alike(&mut self, text: &str, files: &BTreeMap<String, ScenarioFile>) -> bool {
         self.oracle.fails_alike(&self.best, &self.symptom, text, files)
     }
 }

@@ -249,8 +249,10 @@ impl Project {
             "kill app_db.1",
             "kill m1",
             "docker service update -d --image broken:1 app_db; wait 9s; docker service rollback -d app_db",
+            "docker service update -d --update-failure-action rollback --image broken:1 app_db",
         ];
-        let story = story.choose(&mut random).unwrap();
+        let story = story[seed as usize % story.len()];
+        let order = ["stop-first", "start-first"].choose(&mut random).unwrap();
 
         let sandbox = Sandbox::empty(&format!("passwords-seed-{seed}"));
         sandbox.write(
@@ -261,7 +263,7 @@ impl Project {
         sandbox.write("deploy/staging.env", &format!("DB_PASSWORD={unread}{newline}"));
         sandbox.write("deploy/signing.txt", &format!("{secret}\n"));
         sandbox.write("deploy/deploy.sh", SCRIPT);
-        sandbox.write("deploy/stack.yml", &STACK.replace("LITERAL", command));
+        sandbox.write("deploy/stack.yml", &STACK.replace("LITERAL", command).replace("ORDER", order));
         sandbox.write("test.toml", &SCENARIO.replace("STORY", story));
         Self { sandbox, cores, variable }
     }
@@ -289,10 +291,12 @@ const STACK: &str = r#"services:
     image: redis:7
     command: redis-server --requirepass LITERAL
     healthcheck: { test: redis-cli -a LITERAL ping, interval: 5s }
+    deploy: { update_config: { order: ORDER, failure_action: rollback } }
   worker:
     image: acme/worker:1
     env_file: app.env
     secrets: [signing]
+    deploy: { update_config: { order: ORDER } }
     healthcheck: { test: [CMD, check-mail, "${MAILER}"] }
 secrets: { signing: { file: signing.txt } }
 volumes: { data: {} }
@@ -371,7 +375,9 @@ fn only_a_recording_that_has_read_a_password_holds_it() {
         }
         let drill = "--seeds 1..1 --only update --json d.json --junit d.xml --report d.html --sarif d.sarif --patch d.patch --out drill";
         project.run(&format!("drill deploy/stack.yml --verbose {drill}"), &[0, 1]);
-        project.run("incident --from-stack deploy/stack.yml --course course", &[0, 2]);
+        project.run("incident --from-stack deploy/stack.yml --course course", &[0]);
+        project.run("incident --course course --seed 1 --plain --record incident.rec", &[0]);
+        assert!(!shows(&project.sandbox.read("incident.rec"), &project.cores), "seed {seed}");
         project.sandbox.write("script.sh", "cd /vagrant; bash deploy.sh; wait 1m\n");
         project.run("shell --managers 1 --workers 0 --share deploy script.sh --record lab.rec", &[0]);
         project.run(&format!("compare lab.rec {compare}"), &[0, 1]);

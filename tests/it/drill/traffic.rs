@@ -82,7 +82,7 @@ fn an_exported_scenario_has_the_same_failed_requests() {
     let files = drill.files();
     for name in ["node-loss-w1", "host-reboot-w1"] {
         let mut plan = Scenario::parse(name, &files[&format!("{name}.toml")]).unwrap();
-        plan.files = files.clone().into_iter().filter(|(path, _)| path.starts_with("files/")).collect();
+        plan.files.values_mut().for_each(|file| file.text = Some(files[&file.name].clone()));
         let outcome = plan.run(&RunOptions::default());
         let measured = &run(&drill, name)["services"]["web"][name.trim_end_matches("-w1")];
         assert_eq!(measured["failed_requests"], outcome.session.world().requests().failed, "{name}");

@@ -101,8 +101,8 @@ impl Stepper {
         let config = empty.run(options).session.recording().start;
         let mut session = Session::new(&config);
         session.keep_trace(options.trace);
-        for (path, content) in &scenario.files {
-            session.put_file(path, content.as_bytes());
+        for (path, file) in &scenario.files {
+            session.put_file(path, file.content().as_bytes());
         }
         // Chaos faults are scheduled as ordinary steps.
         let mut steps = scenario.schedule(config.seed.0);

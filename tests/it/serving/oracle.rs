@@ -207,7 +207,9 @@ impl Case<'_> {
 
     fn run(&self, lines: &[&str], duration: Duration) -> Session {
         let mut plan = Scenario::parse("oracle", &self.scenario(lines, duration)).unwrap();
-        plan.files = self.files().map(|(path, text)| (path.into(), text.into())).into();
+        for (path, text) in self.files() {
+            plan.files.get_mut(path).unwrap().text = Some(text.into());
+        }
         plan.run(&run::RunOptions { trace: false, ..Default::default() }).session.clone()
     }
 

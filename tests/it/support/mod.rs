@@ -66,8 +66,8 @@ fn scenario_at(path: &Path) -> Scenario {
     let read_sibling = |name: &str| std::fs::read_to_string(folder.join(name)).map_err(|error| error.to_string());
     let result = Scenario::parse_with(&path.display().to_string(), &text, &[], &read_sibling);
     let mut scenario = result.unwrap_or_else(|errors| panic!("{}", errors.render()));
-    for local in scenario.files.values_mut() {
-        *local = std::fs::read_to_string(folder.join(&*local)).expect("readable");
+    for file in scenario.files.values_mut() {
+        file.text = Some(std::fs::read_to_string(folder.join(&file.name)).expect("readable"));
     }
     scenario
 }

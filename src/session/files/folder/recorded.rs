@@ -5,7 +5,7 @@ use super::kinds;
 use super::manifest::{MANIFEST_FILE, Outcome};
 use super::pack::unpack;
 use super::{IGNORE_FILE, IgnoreRules, Manifest, NAMED_FILES, descent, name_list, printable, split};
-use crate::confidential::{ConfidentialValues, credentials, is_common};
+use crate::confidential::{ConfidentialValues, credentials, is_common, is_placeholder};
 use crate::i18n::{Text, t};
 use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
 use crate::session::{Directive, EditRequest, Entry, Input, Marker, Recording, TerminalId};
@@ -188,7 +188,8 @@ fn confidential_among(files: &[Imported<'_>], private: Manifests) -> Vec<String>
     let exclusions = Exclusions::of(files, private);
     let mut named = BTreeSet::new();
     let mut excluded: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for (path, _) in files.iter().filter(|(path, _)| !is_exempt(path)) {
+    let is_replaced = |content: &[u8]| str::from_utf8(content).is_ok_and(|text| is_placeholder(text.trim()));
+    for (path, _) in files.iter().filter(|(path, content)| !is_exempt(path) && !is_replaced(content)) {
         if confidential.contains(path) || is_login(path) {
             named.insert(path.as_str());
         } else if let Some(part) = exclusions.excluded_part(path) {
