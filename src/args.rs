@@ -126,9 +126,6 @@ pub struct LearnArgs {
     /// Your student ID, used to derive a personal random seed.
     #[arg(long, value_name = "NAME", conflicts_with = "seed")]
     pub student: Option<String>,
-    /// `student` is the answer to a question, and not an option of this command line.
-    #[arg(skip)]
-    pub has_remembered_student: bool,
     /// Record the lesson to a file that you can submit for grading.
     #[arg(long, value_name = "F")]
     pub record: Option<PathBuf>,

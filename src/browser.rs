@@ -16,7 +16,7 @@ mod tests;
 
 use crate::embedded::Embedded;
 use crate::i18n::Locale;
-use crate::lesson::Claim;
+use crate::lesson::{LessonPresenter, Owner};
 use crate::session::Recording;
 use crate::session::folder::NAMED_FILES;
 use crate::session::folder::name_list;
@@ -72,27 +72,31 @@ impl Browser {
                 lessons: self.courses.list(self.locale),
                 scenarios: list_scenarios(&self.embedded),
             }),
-            Request::Open { target, history, storage: Storage { items, random, title } } => {
+            Request::Open { target, storage: Storage { items, random, title } } => {
                 let storage = Rc::new(LocalStorage::new(items, random, self.now));
                 let store = self.store(storage.clone());
-                let opener = Opener { embedded: &self.embedded, courses: &self.courses, store, locale: self.locale };
+                let opener = Opener {
+                    embedded: &self.embedded,
+                    courses: &self.courses,
+                    store,
+                    storage: &storage,
+                    locale: self.locale,
+                };
                 let is_policy_lab = matches!(target.source, Source::Policies);
                 let names_view = target.view.is_some();
-                let (lab, mut autosave, warnings) = opener.lab(target, history)?;
+                let (lab, mut autosave, warnings) = opener.lab(target)?;
                 // The diagram can compare policies, unless the link asks for a view of the terminal UI.
                 let is_comparison = (is_policy_lab || lab.is_comparing()) && !names_view;
                 if autosave.entry_name().is_none() {
                     autosave.details.title = title;
                 }
                 let saved = autosave.entry_name().map(str::to_owned);
-                let recording = lab.timeline().recording();
-                let lesson = lab.lesson().and(Claim::of(&recording)).map(|(_, claim)| {
-                    let next = self.courses.find(&claim.id, self.locale).and_then(|found| found.next);
-                    OpenedLesson { student: claim.student(&recording), id: claim.id, next: next.map(str::to_owned) }
-                });
+                let lesson =
+                    lab.lesson().map(|presenter| self.describe(presenter, lab.timeline().recording().start.seed.0));
+                let history = autosave.history_name();
                 let needs_terminal = lab.needs_terminal() && !is_comparison;
                 self.running = Some(Running::new(lab, autosave, storage, self.now));
-                Reply::Open(OpenedLab { lesson, warnings, needs_terminal, saved })
+                Reply::Open(OpenedLab { lesson, warnings, needs_terminal, saved, history })
             }
             Request::Input(input) => Reply::Input(self.running()?.handle(input)?.into()),
             Request::Checkpoint => Reply::Checkpoint(self.running()?.save(Autosave::checkpoint)),
@@ -117,6 +121,23 @@ impl Browser {
                 Reply::Fingerprint(recording.fingerprint.map(|fingerprint| fingerprint.to_string()))
             }
         })
+    }
+
+    fn describe(&self, presenter: &LessonPresenter, seed: u64) -> OpenedLesson {
+        let lesson = &presenter.guide.flow.lesson;
+        let owner = presenter.owner();
+        let is_usual_seed = match owner {
+            Owner::Anonymous => !presenter.is_incident() && seed == lesson.start.seed,
+            Owner::Practising(_) => false,
+            Owner::Graded(_) => true,
+        };
+        OpenedLesson {
+            id: lesson.id.clone(),
+            student: owner.id().to_owned(),
+            is_graded: owner.graded_id().is_some(),
+            seed: (!is_usual_seed).then(|| seed.to_string()),
+            next: self.courses.find(&lesson.id, self.locale).and_then(|found| found.next).map(str::to_owned),
+        }
     }
 
     fn store(&self, storage: Rc<LocalStorage>) -> Store {

@@ -62,6 +62,7 @@ pub(crate) use presenter::{OpenTrial, PANEL_WIDTH, Panel, TrialInput, is_hidden_
 pub(crate) use read::has_fading_guidance;
 pub use replay::{Claim, Follower};
 pub use restore::{Restored, revision};
+pub(crate) use student::Owner;
 pub use text::{Language, LessonText, OptionText, PredictionText, StepText};
 pub use translated::TranslatedCourse;
 
@@ -151,6 +152,8 @@ pub struct Prediction {
     pub when: Option<Condition>,
     /// The possible answers.
     pub options: Vec<Choice>,
+    /// Only a right first answer earns its points. Otherwise any answer does.
+    pub is_graded: bool,
 }
 
 /// One option of a prediction.
@@ -178,6 +181,11 @@ impl Prediction {
     /// the experiment in the question.
     fn took_place(&self, outcome: &PredictionOutcome) -> bool {
         matches!(outcome.right[..], [only] if self.options[only].misconception.is_none())
+    }
+
+    /// Whether the option with this id is the one that the author expects.
+    fn is_key(&self, option: &str) -> bool {
+        self.options.iter().any(|choice| choice.id == option && choice.misconception.is_none())
     }
 }
 

@@ -52,7 +52,7 @@ pub(crate) mod threshold;
 mod value;
 mod vars;
 pub(crate) mod warning;
-mod workload;
+pub(crate) mod workload;
 pub(crate) mod write;
 
 pub use judge::ExpectationOutcome;

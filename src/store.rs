@@ -1,9 +1,10 @@
 //! The store of attempts and labs. Every front end opens and saves its work here. See docs/internals/saving.md.
 //!
-//! Two rules keep finished work from being lost:
+//! Three rules keep finished work from being lost:
 //!
 //! 1. A save replaces a stored recording only if it [continues](history::continues) it. Otherwise both are kept.
 //! 2. A student [hands in](hand_in) one file for a lesson, and it holds the best version that can be graded.
+//! 3. An attempt belongs to one [student](students), and leads only to that student's work.
 //!
 //! [`Store::open_attempt`] and [`Store::open_recording`] choose what to open and return its [`Autosave`]. A [`Backend`]
 //! holds the entries: [`DataFolder`] on a disk, or [`LocalStorage`] in a browser.
@@ -25,6 +26,7 @@ mod open;
 mod record_file;
 mod report;
 mod slot;
+mod students;
 #[cfg(test)]
 mod tests;
 
@@ -33,16 +35,17 @@ pub(crate) use data_folder::DataFolder;
 #[cfg(feature = "native")]
 pub(crate) use disk::RealDisk;
 pub(crate) use files::{Disk, Files, Grade, back_up, backups};
-pub(crate) use hand_in::{HandIn, file_beside, file_name};
+pub(crate) use hand_in::{HandIn, file_beside};
 pub(crate) use listing::{Damaged, Listing, Row};
 pub(crate) use local_storage::{LocalStorage, Write};
 pub(crate) use open::{Opened, Wanted};
-pub(crate) use report::{attempts_table, nothing_saved, with_id_warning};
+
+pub(crate) use report::{attempts_table, nothing_saved};
 
 use crate::i18n::Text;
 use crate::lesson::grade::Score;
 use crate::lesson::progress::State;
-use crate::lesson::{Claim, Flow};
+use crate::lesson::{Claim, Flow, Owner};
 use crate::session::Recording;
 use serde::{Deserialize, Serialize};
 use std::any::Any;
@@ -60,6 +63,12 @@ pub(crate) enum Group {
     Labs,
     /// The attempts at the lesson or kind of incident with this id.
     Attempts(String),
+}
+
+impl Group {
+    fn of(recording: &Recording) -> Self {
+        Claim::of(recording).map_or(Self::Labs, |(_, claim)| Self::Attempts(claim.id))
+    }
 }
 
 /// What is stored beside a recording, so that it can be listed without a replay. The browser's start page reads these keys.
@@ -105,7 +114,7 @@ impl Summary {
             return Self { last_command: history::last_command(recording), ..Self::default() };
         };
         let progress = if history::is_finished(recording, false) { State::Done } else { State::Started };
-        let student = claim.student(recording).unwrap_or_default();
+        let student = Owner::of(recording).graded_id().unwrap_or_default().to_owned();
         Self { lesson: Some(claim.id), student, progress: Some(progress), ..Self::default() }
     }
 

@@ -6,7 +6,6 @@ use super::protocol::{Problem, Source, Target};
 use crate::embedded::Embedded;
 use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
-use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::{self, Exercise};
 use crate::lesson::{Attempt, Claim, LessonPresenter};
 use crate::scenario::Scenario;
@@ -14,7 +13,7 @@ use crate::scenario::built_in_images;
 use crate::scenario::run::RunOptions;
 use crate::scenario::standalone::Hosts;
 use crate::session::{Recording, Session, Timeline};
-use crate::store::{Autosave, Entry, Opened, Store, Wanted};
+use crate::store::{Autosave, Entry, LocalStorage, Opened, Store, Wanted};
 use crate::swarm::world::WorldConfig;
 use crate::tui::config::Config;
 use crate::tui::keymap::Action;
@@ -31,13 +30,14 @@ pub struct Opener<'a> {
     pub embedded: &'a Embedded,
     pub courses: &'a Courses,
     pub store: Store,
+    pub storage: &'a LocalStorage,
     pub locale: Locale,
 }
 
 impl Opener<'_> {
     /// Returns the lab, its autosave, and warnings for the user.
-    pub fn lab(&self, target: Target, history: Vec<String>) -> Result<(Lab, Autosave, Vec<Problem>), Problem> {
-        let Self { embedded, courses, store, locale } = self;
+    pub fn lab(&self, target: Target) -> Result<(Lab, Autosave, Vec<Problem>), Problem> {
+        let Self { embedded, courses, store, storage, locale } = self;
         let Target { source, seed, at, view, finding } = target;
         let mut at = at.map(|at| Duration::parse(&at)).transpose().map_err(|error| Problem::new("bad_time", error))?;
         let policies = matches!(source, Source::Policies);
@@ -79,6 +79,7 @@ impl Opener<'_> {
             }
             timeline.seek(Time::ZERO + at).map_err(|error| Problem::new("bad_recording", error.render(*locale)))?;
         }
+        let history = storage.history(&autosave.history_name());
         let mut lab = Lab::new(timeline, Config { words: Messages::for_locale(*locale), ..Config::default() }, history);
         if let Some(teller) = teller {
             lab.watch(teller);
@@ -135,10 +136,10 @@ impl Opener<'_> {
         let found = courses.find(name, *locale).filter(|_| request.is_none());
         let id = found.as_ref().map_or(name, |found| &found.lesson.id);
         let has_end_step = found.as_ref().is_some_and(|found| found.lesson.step("end").is_some());
-        let wanted =
-            Wanted { lesson: id, has_end_step, student: student.or(Some("")), anew: !resume, ..Wanted::default() };
+        let student = student.or(Some(""));
+        let wanted = Wanted { lesson: id, has_end_step, seed, student, anew: !resume, ..Wanted::default() };
         let Opened { recording, autosave } = store.open_attempt(&wanted);
-        let seed = seed.or_else(|| Some(personal_seed(student?, id)));
+        let (seed, student) = (wanted.seed(), wanted.id());
         let loaded = match (recording, request, &found) {
             (Some(recording), ..) => replay(&recording, courses, *locale)?,
             (None, Some(request), _) => {

@@ -17,7 +17,6 @@ pub enum Request {
     Catalogue,
     Open {
         target: Target,
-        history: Vec<String>,
         #[serde(default)]
         storage: Storage,
     },
@@ -55,7 +54,7 @@ pub enum Request {
 #[derive(Default, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Storage {
-    /// The saved labs and the progress in local storage, by key.
+    /// The saved labs, the progress and the command histories in local storage, by key.
     pub items: BTreeMap<String, String>,
     /// Random text for the ids of new labs.
     pub random: String,

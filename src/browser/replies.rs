@@ -76,13 +76,21 @@ pub struct OpenedLab {
     pub needs_terminal: bool,
     /// The id of the saved lab that was opened.
     pub saved: Option<String>,
+    /// The key of the command history that it adds to.
+    pub history: String,
 }
 
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
 pub struct OpenedLesson {
     pub id: String,
-    pub student: Option<String>,
+    /// Empty for an attempt without an id.
+    pub student: String,
+    /// It has the student's personal seed.
+    pub is_graded: bool,
+    /// Set if a new attempt of this student would get another seed.
+    pub seed: Option<String>,
     pub next: Option<String>,
 }
 

@@ -7,7 +7,7 @@ use super::saved_work::Submission;
 use crate::docker::TERMINAL;
 use crate::engine::Time;
 use crate::i18n::{Locale, Text, t};
-use crate::lesson::{LessonPresenter, Phase};
+use crate::lesson::LessonPresenter;
 use crate::session::folder::NAMED_FILES;
 use crate::session::folder::pack::{Member, Withheld, pack, unpack};
 use crate::session::folder::{name_list, split};
@@ -90,8 +90,7 @@ impl Running {
         let Self { lab, autosave, .. } = self;
         (autosave.details.at, autosave.details.view) = (viewed_time(lab), Some(lab.view()));
         let is_work = save(autosave, lab.timeline().present(), lab.lesson());
-        let finished = lab.lesson().filter(|presenter| presenter.guide.flow.phase() == Phase::Over);
-        lab.set_submission(finished.map(|presenter| autosave.with_id_reminder(presenter, t!(store_submit_download))));
+        lab.set_submission(lab.lesson().and_then(|presenter| autosave.submission(presenter)));
         let mut is_split = false;
         for notice in autosave.take_notices() {
             match notice {

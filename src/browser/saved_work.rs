@@ -1,11 +1,9 @@
 //! What the page shows of the store: the list of saved labs, and the file to hand in.
 
 use super::protocol::Problem;
-use crate::i18n::{Locale, Text, t};
-use crate::lesson::Claim;
+use crate::i18n::Locale;
 use crate::lesson::progress::State;
-use crate::session::Recording;
-use crate::store::{Entry, Group, HandIn, Listing, Row, Store, file_name, with_id_warning};
+use crate::store::{Entry, Group, HandIn, Listing, Row, Store};
 use serde::Serialize;
 
 /// The saved labs, by id.
@@ -19,11 +17,16 @@ pub struct SavedWork {
 /// A lab, or the versions of an attempt, newest first.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
 struct SavedRow {
     versions: Vec<String>,
     best: String,
     #[cfg_attr(test, ts(type = "string"))]
     progress: State,
+    /// Empty for a lab, and for an attempt without an id.
+    student: String,
+    /// It has the id, but not the personal seed.
+    is_practice: bool,
 }
 
 /// The file to hand in.
@@ -33,7 +36,7 @@ struct SavedRow {
 pub struct Submission {
     name: String,
     recording: String,
-    /// Its name and its results, after a warning if it has no student id.
+    /// Its name and its results, after a warning if it is practice.
     result: String,
     /// It holds a better version than the open lab.
     is_other_version: bool,
@@ -43,12 +46,8 @@ pub struct Submission {
 
 impl Submission {
     pub(super) fn new(file: HandIn, lesson: &str, store: &Store, locale: Locale) -> Self {
-        let challenges = file.score.and_then(|score| score.challenges).filter(|challenges| challenges.total > 0);
-        let unaided = challenges.map(|it| t!(lesson_unaided, unaided = it.unaided, total = it.total));
-        let result = Text::join([file.saved_as(&file.name)].into_iter().chain(unaided), " ");
-        let student = Recording::parse(&file.text).ok().and_then(|it| Claim::of(&it)?.1.student(&it));
         Self {
-            result: with_id_warning(student.as_deref(), result).render(locale),
+            result: file.downloaded().render(locale),
             name: file.name,
             recording: file.text,
             is_other_version: !file.is_present,
@@ -65,9 +64,7 @@ impl Submission {
         let row = listing.rows().into_iter().find(|row| row.versions.iter().any(|version| version.name == id));
         let versions: Vec<Entry> = row.ok_or_else(unknown)?.versions.into_iter().cloned().collect();
         let best = store.best(&versions).map_err(|error| Problem::new("bad_recording", error.render(locale)))?;
-        let name = file_name(&best.summary.student, lesson);
-        let file = HandIn { name, text: best.text, score: best.summary.score, is_present: true };
-        Ok(Self::new(file, lesson, store, locale))
+        Ok(Self::new(HandIn::of(best), lesson, store, locale))
     }
 }
 
@@ -77,6 +74,8 @@ pub(super) fn list(store: &Store) -> SavedWork {
         versions: row.versions.iter().map(|version| version.name.clone()).collect(),
         best: row.best().name.clone(),
         progress: row.state(),
+        student: row.owner.id().to_owned(),
+        is_practice: row.owner.practising_id().is_some(),
     };
     let rows = listing.rows().iter().map(describe).collect();
     SavedWork { rows, damaged: damaged(&listing) }

@@ -3,7 +3,7 @@
 mod attempts;
 pub mod incident;
 mod select;
-mod student;
+pub mod student;
 
 pub use attempts::say_farewell;
 pub use select::titles;
@@ -13,7 +13,6 @@ use super::saving::{self, Saver};
 use super::{lesson, locale, screen, stdout};
 use crate::args::{LearnArgs, PresentArgs};
 use crate::i18n::{Locale, t};
-use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::Request;
 use crate::lesson::{Attempt, Claim, Guide, LessonPresenter, Notice};
 use crate::session::path::lessons_folder;
@@ -53,10 +52,16 @@ pub fn learn(args: &LearnArgs) -> u8 {
     report(match (&args.lesson, args.saved.is_given()) {
         (_, true) => serve_saved(args),
         (Some(_), false) => run_course(args, None),
-        (None, false) => select::choose(locale(args.lang)).and_then(|chosen| {
-            args.lesson = chosen;
-            run_course(args, None)
-        }),
+        (None, false) => {
+            let locale = locale(args.lang);
+            if args.student.is_none() && args.seed.is_none() {
+                args.student = student::confirm(None, args.record.as_deref(), locale);
+            }
+            select::choose(args.student.as_deref(), locale).and_then(|chosen| {
+                args.lesson = chosen;
+                run_course(args, None)
+            })
+        }
     })
 }
 
@@ -113,33 +118,29 @@ fn run_lesson(
 ) -> Result<u8, String> {
     let Selected { lesson, sources, number, .. } = selected;
     let (store, locale, record) = (saving::store(None), locale(args.lang), args.record.clone());
-    let seed = args.seed.or_else(|| args.student.as_ref().map(|student| personal_seed(student, &lesson.id)));
-    let has_end_step = lesson.step("end").is_some();
     let file = record.as_deref();
-    let owner = args.student.as_deref();
-    let wanted = Wanted { lesson: &lesson.id, has_end_step, seed, owner, student: None, anew: args.anew, entry, file };
+    if args.student.is_none() && args.seed.is_none() {
+        args.student = student::identify(entry, file, locale);
+    }
+    let student = args.student.clone();
+    student.iter().for_each(|id| student::remember(id));
+    let wanted = Wanted {
+        lesson: &lesson.id,
+        has_end_step: lesson.step("end").is_some(),
+        seed: args.seed,
+        student: student.as_deref(),
+        anew: args.anew,
+        entry,
+        file,
+    };
     let mut opened = attempts::open(&store, &wanted);
-    if let Some(id) = owner {
-        student::remember(id);
-    } else if seed.is_none()
-        && opened.recording.is_none()
-        && let Some(id) = student::id(locale)
-    {
-        args.student = Some(id);
-        args.has_remembered_student = true;
-        return run_lesson(selected, args, entry, has_announced_practice);
-    }
-    if args.has_remembered_student {
-        let notice = t!(lesson_student_is, student = owner.unwrap_or_default());
-        opened.autosave.notices.push(crate::store::Notice::Message(notice));
-    }
     let resumed = opened.recording.as_ref().and_then(|it| Attempt::reopen(it, &selected.entry, sources, locale));
     let restarted = opened.recording.is_some() && resumed.is_none();
     if restarted {
         opened = attempts::open(&store, &Wanted { anew: true, entry: None, ..wanted });
     }
     let use_tui = !args.plain && screen::is_available();
-    let start = || Attempt::start(lesson, seed, args.student.as_deref(), use_tui.then_some(80));
+    let start = || Attempt::start(lesson, wanted.seed(), wanted.id(), use_tui.then_some(80));
     let Attempt { timeline, guide, remarks, .. } =
         resumed.map_or_else(start, Ok).map_err(|problem| format!("cannot start lesson {number}: {problem}"))?;
     opened.autosave.points = selected.points;
@@ -149,7 +150,7 @@ fn run_lesson(
 
     let mut presenter = selected.presenter(guide, locale);
     // The next lesson is the same student's, and is recorded beside this one.
-    args.student = args.student.take().or_else(|| presenter.student().filter(|_| args.seed.is_none()));
+    args.student = args.seed.is_none().then(|| student.clone().unwrap_or_else(|| presenter.owner().id().to_owned()));
     if !file.is_some_and(saving::is_written_on_exit) {
         let student = args.student.as_deref().unwrap_or_default();
         let files = attempts::file(&saver).zip(selected.next_id.as_ref());
@@ -184,7 +185,7 @@ fn run_lesson(
 /// The options that reopen this attempt, each with a leading space.
 fn resume_options(args: &LearnArgs, record: Option<String>) -> String {
     let options = options([
-        ("student", args.student.clone()),
+        ("student", args.student.clone().filter(|id| !id.is_empty())),
         ("seed", args.seed.map(|seed| seed.to_string())),
         ("record", record),
         ("lang", args.lang.map(|language| language.code().to_owned())),

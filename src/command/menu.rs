@@ -6,7 +6,7 @@ use super::{catalogue, learn, locale, play, screen};
 use crate::args::{IncidentArgs, LearnArgs, PlayArgs};
 use crate::i18n::{Text, t};
 use crate::lesson::progress::{Progress, State};
-use crate::store::{Entry, Group, Listing, Store};
+use crate::store::{Entry, Group, Listing, Row, Store};
 use crate::tui::config::Config;
 use crate::tui::terminal::Screen;
 use crate::tui::{Choice, Lab, MenuEntries, MenuItem, Sandbox, SavedItem, Welcome};
@@ -24,8 +24,9 @@ pub fn welcome() -> u8 {
         // What the user has done in a scenario is saved as a lab, so the list is read again.
         let store = saving::store(None);
         let saved = store.list(None);
-        let progress = saved.progress(saving::recorded_progress().unwrap_or_default());
-        let mut menu = menu(&config, &progress, Some((&store, &saved)));
+        let student = learn::student::remembered();
+        let progress = saved.progress(saving::recorded_progress().unwrap_or_default(), student.as_deref());
+        let mut menu = menu(&config, &progress, student.as_deref(), Some((&store, &saved)));
         if let Some(path) = &last {
             menu.select_file(path);
         }
@@ -95,13 +96,16 @@ fn policy_lab(config: &Config) -> u8 {
 
 /// The menu as a new user sees it.
 pub fn for_newcomer(config: &Config) -> Welcome {
-    menu(config, &Progress::default(), None)
+    menu(config, &Progress::default(), None, None)
 }
 
-fn menu(config: &Config, progress: &Progress, saved: Option<(&Store, &Listing)>) -> Welcome {
+/// The attempts of others than `student` are listed last, by their ids.
+fn menu(config: &Config, progress: &Progress, student: Option<&str>, saved: Option<(&Store, &Listing)>) -> Welcome {
     let lessons = learn::titles(config.words.locale());
     let state = |id: &str| progress.lessons.get(id).map_or(State::New, |record| record.state);
-    let rows = saved.map_or_else(Vec::new, |(_, listing)| listing.rows());
+    let mut rows = saved.map_or_else(Vec::new, |(_, listing)| listing.rows());
+    let is_own = |row: &Row<'_>| student.is_none_or(|student| row.owner.id() == student);
+    rows.sort_by_key(|row| (!is_own(row) && row.latest().group != Group::Labs).then_some(row.owner.id()));
     let lesson_of = |entry: &Entry| lessons.iter().find(|(_, id, _)| entry.group == Group::Attempts(id.clone()));
     let item = |store: &Store, entry: &Entry, description: Text| SavedItem {
         path: store.location(entry).into(),
@@ -122,7 +126,8 @@ fn menu(config: &Config, progress: &Progress, saved: Option<(&Store, &Listing)>)
     }
 
     // The lesson last worked on if it is not complete, and otherwise the first such lesson after it.
-    let last = rows.iter().find_map(|row| lesson_of(row.latest())).map_or(0, |(number, ..)| *number);
+    let last =
+        rows.iter().filter(|row| is_own(row)).find_map(|row| lesson_of(row.latest())).map_or(0, |(number, ..)| *number);
     let open = || lessons.iter().filter(|(_, id, _)| state(id) < State::Assisted).map(|(number, ..)| *number);
     let next = open().find(|number| *number >= last).or_else(|| open().next());
     let states: Vec<(usize, State)> = lessons.iter().map(|(number, id, _)| (*number, state(id))).collect();

@@ -102,6 +102,8 @@ pub struct Saver {
     failure: Option<Text>,
     /// The file that `play` has opened, and its state then.
     origin: Option<(PathBuf, Recording)>,
+    /// The state of an attempt when `save` last wrote it.
+    exported: RefCell<Option<Recording>>,
     /// The `--share` options that a command needs to continue the lab, each after a space.
     shares: String,
 }
@@ -177,6 +179,7 @@ impl Saver {
             let recording = Recording::parse(&best.text).unwrap_or_else(|_| session.recording());
             let saved = files(self.autosave.details.course.as_deref()).save(path, &recording, &best.text);
             let backup = saved.map_err(|problem| problem.render(presenter.locale()))?;
+            self.exported.replace(Some(session.recording()));
             let warning = recording.warning(&name);
             return Ok(Written { backup, result: Some(best.saved_as(&name)), warning, notices: Vec::new() });
         }
@@ -208,7 +211,8 @@ impl Saver {
         output::announce(path, written.map(|written| written.backup))
     }
 
-    /// Saves the final state, and prints errors and the names of copies. Returns false if the `--record` file was not written.
+    /// Saves the final state, and prints errors and the names of copies. Returns false if the `--record` file was not written,
+    /// or if work on an attempt is lost.
     pub fn finish(&mut self, session: &Session, presenter: Option<&LessonPresenter>, locale: Locale) -> bool {
         if !matches!(self.on_exit, OnExit::Nothing) {
             self.autosave.create_file();
@@ -228,7 +232,10 @@ impl Saver {
         remarks.for_each(|remark| errln!("swarmlab: {}", remark.render(locale)));
         match &self.on_exit {
             OnExit::Write(path) => self.save_and_report(path, session, presenter, locale),
-            OnExit::Nothing | OnExit::Create => !self.autosave.has_file_failed(),
+            OnExit::Nothing | OnExit::Create => {
+                !self.autosave.has_file_failed()
+                    && !self.autosave.has_lost_work(session, self.exported.borrow().as_ref())
+            }
         }
     }
 }

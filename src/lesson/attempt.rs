@@ -64,11 +64,6 @@ impl Claim {
     pub fn of(recording: &Recording) -> Option<(usize, Self)> {
         Self::find(recording.inputs.iter().map(|entry| &entry.input))
     }
-
-    /// The student whose personal seed the recording uses.
-    pub fn student(&self, recording: &Recording) -> Option<String> {
-        super::student::owner(recording, &self.id, "")
-    }
 }
 
 /// The texts of an old revision: the first that are archived with it or with a later one, as `revisions/N/en.toml`.

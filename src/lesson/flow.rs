@@ -8,11 +8,11 @@ use super::copies::FailedTrials;
 use super::evaluation::StepView;
 use super::keep::{Inventory, Keep, Loss};
 use super::own_swarm::{OwnSwarms, OwnView};
-use super::{Lesson, PredictionOutcome, Step, StepEvaluator};
+use super::{Lesson, Prediction, PredictionOutcome, Step, StepEvaluator};
 use crate::engine::{Time, work};
 use crate::i18n::Text;
 use crate::session::{Directive, Input, Session, TerminalId, is_read_only_line};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The student's current phase.
@@ -97,6 +97,8 @@ pub struct Flow {
     pub foul: Option<String>,
     /// The indices of the challenges whose answer a hint or `why` has shown, or may have.
     pub(super) answers_shown: BTreeSet<usize>,
+    /// The option that the student first chose for each graded prediction, by their ids.
+    pub(super) first_answers: BTreeMap<String, String>,
     /// A challenge has the mark that it got in another attempt.
     pub(super) is_retake: bool,
     /// The [work] that checks and their trials have taken.
@@ -131,6 +133,7 @@ impl Flow {
             foul: None,
             missed_step: false,
             answers_shown: BTreeSet::new(),
+            first_answers: BTreeMap::new(),
             is_retake: false,
             work: 0,
             records,
@@ -244,6 +247,17 @@ impl Flow {
     /// The current step.
     pub fn step(&self) -> Option<&Arc<Step>> {
         self.lesson.steps.get(self.step_index)
+    }
+
+    /// The prediction that waits for an answer.
+    pub(super) fn open_prediction(&self) -> Option<&Prediction> {
+        let Phase::Asks(index) = self.phase else { return None };
+        self.step()?.predictions.get(index)
+    }
+
+    /// Whether an answered prediction earns its points.
+    pub(super) fn earns_points(&self, prediction: &Prediction) -> bool {
+        !prediction.is_graded || self.first_answers.get(&prediction.id).is_some_and(|first| prediction.is_key(first))
     }
 
     /// The results of the current step.
@@ -388,6 +402,9 @@ impl Flow {
             (Directive::Answer { prediction, option, confidence }, Phase::Asks(index)) => {
                 self.answer(index, &prediction, &option, confidence, session);
             }
+            (Directive::FirstAnswer { prediction, option }, _) => {
+                self.first_answers.entry(prediction).or_insert(option);
+            }
             (Directive::Release(_), Phase::Ready) => {
                 self.find_early_losses(session);
                 self.pending_fault = self.fault(session);
@@ -411,10 +428,13 @@ impl Flow {
 
     fn answer(&mut self, index: usize, id: &str, option: &str, confidence: u8, session: &Session) {
         let Some(prediction) = self.step().and_then(|step| step.predictions.get(index)) else { return };
-        let option = prediction.options.iter().position(|choice| choice.id == option);
+        let chosen = prediction.options.iter().position(|choice| choice.id == option);
         let confidence = Some(confidence).filter(|confidence| (1..=3).contains(confidence));
-        if let (true, Some(option), Some(confidence)) = (prediction.id == id, option, confidence) {
-            self.records[self.step_index].answers[index] = Some(Answer { option, sure: confidence });
+        if let (true, Some(chosen), Some(confidence)) = (prediction.id == id, chosen, confidence) {
+            if prediction.is_graded {
+                self.first_answers.entry(id.to_owned()).or_insert_with(|| option.to_owned());
+            }
+            self.records[self.step_index].answers[index] = Some(Answer { option: chosen, sure: confidence });
             self.prepare(session);
         }
     }

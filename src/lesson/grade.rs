@@ -162,7 +162,9 @@ pub(super) fn score(points: Points, lesson: &Lesson, flow: &Flow) -> Grade {
             .collect();
         let question_count = u32::try_from(step.predictions.len()).unwrap_or(0);
         grade.most += points.step + points.prediction * question_count;
-        grade.points += points.prediction * u32::try_from(predictions.len()).unwrap_or(0);
+        let answered = step.predictions.iter().zip(&record.answers).filter(|(_, answer)| answer.is_some());
+        let earning = answered.filter(|(prediction, _)| flow.earns_points(prediction)).count();
+        grade.points += points.prediction * u32::try_from(earning).unwrap_or(0);
         grade.points += match (record.done, record.assisted) {
             (None, _) => 0,
             (Some(_), true) => points.assisted,

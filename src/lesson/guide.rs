@@ -4,6 +4,7 @@
 
 mod rewind;
 
+use super::Owner;
 use super::{Flow, Follower, Lesson, Line, Phase};
 use crate::engine::limits::MAX_DURATION;
 use crate::engine::{Duration, Time};
@@ -33,6 +34,7 @@ pub struct Guide {
     last_position: u64,
     /// The inputs at that position.
     inputs: Arc<[Entry]>,
+    seed: u64,
 }
 
 /// Timeout for the commands of a fault.
@@ -97,7 +99,16 @@ impl Guide {
         let inputs = session.inputs().into();
         Ok((
             Timeline::new(session),
-            Self { flow, teacher, learner, snapshots, restart_position: from, last_position: from, inputs },
+            Self {
+                flow,
+                teacher,
+                learner,
+                snapshots,
+                restart_position: from,
+                last_position: from,
+                inputs,
+                seed: config.seed.0,
+            },
         ))
     }
 
@@ -114,6 +125,7 @@ impl Guide {
             restart_position: from,
             last_position: timeline.present().position(),
             inputs: timeline.present().inputs().into(),
+            seed: timeline.recording().start.seed.0,
         })
     }
 
@@ -130,6 +142,7 @@ impl Guide {
             restart_position: position,
             last_position: position,
             inputs,
+            seed: session.recording().start.seed.0,
         }
     }
 
@@ -203,9 +216,8 @@ impl Guide {
         }
     }
 
-    /// The id of the student, if the lesson was started with one.
-    pub(super) fn student(&self) -> Option<String> {
-        super::student::stored_id(&self.inputs)
+    pub(super) fn owner(&self) -> Owner {
+        Owner::new(&self.inputs, &self.flow.lesson.id, self.seed)
     }
 
     /// Restores the flow's latest snapshot at or before this state of the session.

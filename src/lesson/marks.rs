@@ -1,4 +1,5 @@
-//! Carries the mark of a challenge from one version of an attempt to another: a retake, or a second window.
+//! Carries the mark of a challenge and the first answer to a graded prediction from one version of an attempt to
+//! another: a retake, or a second window.
 
 use super::{Guide, Phase};
 use crate::session::{Directive, Recording, Session, Timeline};
@@ -31,7 +32,35 @@ fn mark_in(recording: &Recording, step: &str) -> Mark {
     mark
 }
 
+/// The id of the option that was first chosen for a prediction, from the notes alone.
+fn first_answer_in(recording: &Recording, id: &str) -> Option<String> {
+    recording.inputs.iter().find_map(|entry| match Directive::of(&entry.input)? {
+        Directive::Answer { prediction, option, .. } | Directive::FirstAnswer { prediction, option } => {
+            (prediction == id).then_some(option)
+        }
+        _ => None,
+    })
+}
+
 impl Guide {
+    /// Gives an open, graded prediction the first answer that it has in the student's other `attempts`, and returns
+    /// whether there is one. Their order is unknown, so a wrong one counts if they differ.
+    pub(crate) fn inherit_first_answer(
+        &mut self,
+        timeline: &mut Timeline,
+        attempts: impl FnOnce(&Session) -> Vec<Recording>,
+    ) -> bool {
+        let Some(prediction) = self.flow.open_prediction().filter(|it| it.is_graded) else { return false };
+        if self.flow.first_answers.contains_key(&prediction.id) {
+            return false;
+        }
+        let attempts = attempts(timeline.present());
+        let answers = attempts.iter().filter_map(|attempt| first_answer_in(attempt, &prediction.id));
+        let Some(option) = answers.min_by_key(|option| prediction.is_key(option)) else { return false };
+        self.record_note(timeline, &Directive::FirstAnswer { prediction: prediction.id.clone(), option });
+        true
+    }
+
     /// Gives the open challenge the mark that it has in the `versions`. Returns whether that changed its mark. A completed
     /// step is never marked, so a result that has been earned stays.
     pub(crate) fn inherit_mark(

@@ -424,8 +424,9 @@ impl Reader<'_, '_> {
                 Problem::new(table.span, format!("a prediction must have 2 to 6 options, found {}", options.len()));
             self.file.problem(problem.label("here").help("add options = [{ id = \"stay\", holds = '..' }, ..]"));
         }
+        let is_graded = table.bool("graded").unwrap_or(false);
         let span = table.span;
         table.done();
-        Some(Prediction { id: id?.text, span, when, options })
+        Some(Prediction { id: id?.text, span, when, options, is_graded })
     }
 }

@@ -1,8 +1,8 @@
 //! Restores a student's work from a recording, even if the model or the lesson has changed since.
 //!
 //! The cluster, images, prelude and faults in the file are never trusted. If they equal the lesson's and the events still
-//! match, the file replays exactly. Otherwise only the student's inputs are replayed, on the lesson's own setup. Claiming
-//! an old version therefore gains nothing: points come only from checks that pass.
+//! match, the file replays exactly. Otherwise only the student's inputs are replayed, on the lesson's own setup. Points
+//! come only from checks that pass. A file that claims an earlier model gets that model's rules, so the grader names them.
 
 use super::grade::Outcome;
 use super::{Claim, Entry, Flow, Follower, Guide, Lesson, Phase, Sources, parse_lesson};

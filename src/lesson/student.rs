@@ -1,7 +1,58 @@
 //! The student id of a lesson recording. It is stored as a note, so the file format does not change.
 
+use super::Claim;
 use super::grade::personal_seed;
 use crate::session::{Directive, Entry, Recording};
+
+/// Whose attempt a recording is.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Owner {
+    /// It was begun without an id.
+    #[default]
+    Anonymous,
+    /// It has this student's id, but not their personal seed.
+    Practising(String),
+    /// It has this student's id and their personal seed.
+    Graded(String),
+}
+
+impl Owner {
+    /// A lab has no owner.
+    pub(crate) fn of(recording: &Recording) -> Self {
+        let Some((_, claim)) = Claim::of(recording) else { return Self::Anonymous };
+        Self::new(&recording.inputs, &claim.id, recording.start.seed.0)
+    }
+
+    pub(super) fn new(inputs: &[Entry], lesson: &str, seed: u64) -> Self {
+        match stored_id(inputs).filter(|id| !id.is_empty()) {
+            Some(id) if personal_seed(&id, lesson) == seed => Self::Graded(id),
+            Some(id) => Self::Practising(id),
+            None => Self::Anonymous,
+        }
+    }
+
+    /// Empty for [`Self::Anonymous`].
+    pub(crate) fn id(&self) -> &str {
+        match self {
+            Self::Anonymous => "",
+            Self::Practising(id) | Self::Graded(id) => id,
+        }
+    }
+
+    pub(crate) fn graded_id(&self) -> Option<&str> {
+        if let Self::Graded(id) = self { Some(id) } else { None }
+    }
+
+    /// Tells apart attempts with one seed. A personal seed does so by itself, even in 0.1.0, which stored no id.
+    pub(crate) fn practising_id(&self) -> Option<&str> {
+        if let Self::Practising(id) = self { Some(id) } else { None }
+    }
+
+    /// Whether both have an id, and not the same one.
+    pub(crate) fn is_classmate_of(&self, other: &Self) -> bool {
+        *self != Self::Anonymous && *other != Self::Anonymous && self.id() != other.id()
+    }
+}
 
 /// The id that these inputs store.
 pub(super) fn stored_id(inputs: &[Entry]) -> Option<String> {

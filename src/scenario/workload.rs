@@ -11,7 +11,7 @@ pub(super) mod hosts;
 mod membership;
 mod resample;
 mod sheet;
-mod totals;
+pub(crate) mod totals;
 mod trace;
 
 pub(super) use feed::Feed;

@@ -10,7 +10,7 @@ use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::lesson::grade::{Length, Score};
 use crate::lesson::progress::Progress;
-use crate::lesson::{LessonPresenter, Phase, Points};
+use crate::lesson::{LessonPresenter, Owner, Phase, Points};
 use crate::session::{Entry, Input, Recording, Session, Sides, TerminalId, Timeline};
 use std::path::Path;
 use std::rc::Rc;
@@ -112,6 +112,8 @@ pub(crate) struct Autosave {
     pub(super) store: Option<Store>,
     pub(super) slot: Option<Slot>,
     pub(super) file: Option<RecordFile>,
+    /// Known once the attempt has been [reopened](Self::reopen).
+    pub(super) owner: Owner,
     /// The scoring rules of the lesson's course.
     pub points: Points,
     /// The parts of the summary that only the front end knows: a lab's title, the course and the position.
@@ -183,16 +185,19 @@ impl Autosave {
     }
 
     /// Prepares a replayed session for input. A command that was running when it was saved would hold the prompt, so it is
-    /// interrupted. An attempt gets the marks of its other versions, and a new one says if it has no id.
+    /// interrupted. An attempt gets the marks of its other versions, and a new one says if it is practice.
     pub(crate) fn reopen(&mut self, timeline: &mut Timeline, mut presenter: Option<&mut LessonPresenter>) {
         if let Some((presenter, slot)) = presenter.as_deref_mut().zip(self.slot.as_ref()) {
             presenter.mark_retake(timeline, || slot.backend.entries(None).into_iter().map(|it| it.text).collect());
         }
         if let Some(presenter) = presenter.as_deref_mut() {
+            self.owner = presenter.owner();
             self.inherit_marks(timeline, presenter);
-            if self.is_attempt() && self.is_empty() && presenter.student().is_none() && !self.has_announced_practice {
+            if self.is_attempt() && self.is_empty() && self.owner.graded_id().is_none() && !self.has_announced_practice
+            {
                 self.has_announced_practice = true;
-                self.notices.push(Notice::Message(t!(lesson_practice)));
+                let has_id = self.owner != Owner::Anonymous;
+                self.notices.push(Notice::Message(if has_id { t!(store_practice) } else { t!(lesson_practice) }));
             }
         }
         self.work = Some(self.work(timeline.present(), presenter.as_deref()));
@@ -351,6 +356,7 @@ impl Autosave {
         let Some(slot) = &mut self.slot else { return };
         self.store_error = slot.save(version, &summary, change, &mut self.notices).err();
         self.repeat_at = slot.backend.now() + REPEAT_MILLISECONDS;
+        let flow = flow.filter(|_| self.owner.practising_id().is_none());
         if let (Some(flow), Group::Attempts(_), None, false) =
             (flow, &slot.group, &self.store_error, slot.is_superseded())
         {

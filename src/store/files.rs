@@ -91,7 +91,7 @@ impl Files {
         self.disk.read(path).is_ok_and(|content| content.is_empty())
     }
 
-    pub(super) fn recording(&self, path: &Path) -> Option<Recording> {
+    pub(crate) fn recording(&self, path: &Path) -> Option<Recording> {
         parse(&self.disk.read(path).ok()?)
     }
 

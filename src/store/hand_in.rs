@@ -3,8 +3,8 @@
 use super::history::{continues, is_same_exercise};
 use super::{Autosave, Entry, FORMAT, Group, Store, Summary, nothing_saved};
 use crate::i18n::{Text, t};
-use crate::lesson::LessonPresenter;
 use crate::lesson::grade::Score;
+use crate::lesson::{LessonPresenter, Owner};
 use crate::session::{Recording, Session};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -19,12 +19,27 @@ pub(crate) struct HandIn {
     pub score: Option<Score>,
     /// It is the window's own state, rather than a better stored version.
     pub is_present: bool,
+    pub owner: Owner,
+}
+
+impl HandIn {
+    /// A stored attempt as it is.
+    pub(crate) fn of(entry: Entry) -> Self {
+        let owner = entry.owner();
+        let name = suggested_name(&owner, entry.summary.lesson.as_deref().unwrap_or_default());
+        Self { name, text: entry.text, score: entry.summary.score, is_present: true, owner }
+    }
 }
 
 /// The name under which `swarmlab grade` finds the student. An empty `student` is left out.
-pub(crate) fn file_name(student: &str, lesson: &str) -> String {
+fn file_name(student: &str, lesson: &str) -> String {
     let name = if student.is_empty() { format!("{lesson}.rec") } else { format!("{student}-{lesson}.rec") };
     name.replace(|letter: char| !letter.is_alphanumeric() && !"-_.".contains(letter), "_")
+}
+
+/// The suggested name for an attempt's file. That of a student's practice does not count as theirs.
+pub(super) fn suggested_name(owner: &Owner, lesson: &str) -> String {
+    file_name(if let Owner::Practising(_) = owner { "practice" } else { owner.id() }, lesson)
 }
 
 /// The file for `lesson` in the folder of `path`. Without an id, the student is known by the name of `path`, less the
@@ -146,7 +161,8 @@ impl Autosave {
     pub(crate) fn hand_in(&self, session: &Session, presenter: &LessonPresenter) -> Option<HandIn> {
         let lesson = self.details.lesson.as_ref()?;
         let store = self.store.as_ref()?;
-        let name = file_name(&presenter.student().unwrap_or_default(), lesson);
+        let owner = self.owner.clone();
+        let name = suggested_name(&owner, lesson);
         let recording = session.recording();
         let text = recording.to_text();
         let score = store.verified(&text, Some(presenter.score(self.points)));
@@ -155,9 +171,9 @@ impl Autosave {
         related.extend(self.file.as_ref().and_then(|file| file.better_version(lesson)));
         Some(match store.better_version(&recording, related, None, score) {
             Some(better) if better.summary.score >= score && better.text != text => {
-                HandIn { name, text: better.text, score: better.summary.score, is_present: false }
+                HandIn { name, text: better.text, score: better.summary.score, is_present: false, owner }
             }
-            _ => HandIn { name, text, score, is_present: true },
+            _ => HandIn { name, text, score, is_present: true, owner },
         })
     }
 }

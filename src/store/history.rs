@@ -2,7 +2,7 @@
 
 use crate::engine::Time;
 use crate::engine::limits::MAX_GRADED_EVENTS;
-use crate::lesson::Claim;
+use crate::lesson::{Claim, Owner};
 use crate::session::{Directive, Entry, Handover, Input, Marker, Moment, Recording, is_read_only_line};
 use std::sync::Arc;
 
@@ -64,10 +64,12 @@ fn setup(recording: &Recording) -> String {
     .to_text()
 }
 
-/// Whether both are attempts at the same lesson with the same seed, which makes their scores comparable.
+/// Whether both are attempts at the same lesson with the same seed and student, which makes their scores comparable.
 pub(super) fn is_same_exercise(one: &Recording, other: &Recording) -> bool {
     let lesson = |recording| Claim::of(recording).map(|(_, claim)| claim.id);
-    one.start.seed == other.start.seed && lesson(one).is_some_and(|id| Some(id) == lesson(other))
+    one.start.seed == other.start.seed
+        && lesson(one).is_some_and(|id| Some(id) == lesson(other))
+        && Owner::of(one).practising_id() == Owner::of(other).practising_id()
 }
 
 /// Whether the student has reached the summary. `has_end_step` says that a step is called `end`, as the summary is.

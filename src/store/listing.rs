@@ -1,8 +1,8 @@
 //! What the store holds, as lists show it: one row for an attempt, and the entries that are damaged.
 
 use super::{Entry, Group, Store, Summary};
-use crate::lesson::Claim;
 use crate::lesson::progress::{Progress, State};
+use crate::lesson::{Claim, Owner};
 use crate::session::Recording;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -12,9 +12,14 @@ use std::path::Path;
 pub(crate) struct Stored {
     pub entry: Entry,
     pub recording: Recording,
+    pub owner: Owner,
 }
 
 impl Stored {
+    fn new(entry: Entry, recording: Recording) -> Self {
+        Self { entry, owner: Owner::of(&recording), recording }
+    }
+
     pub(super) fn file(&self) -> Option<&Path> {
         self.entry.summary.file.as_deref()
     }
@@ -36,10 +41,11 @@ pub(crate) struct Listing {
     pub damaged: Vec<Damaged>,
 }
 
-/// A lab, or the versions of an attempt: all branches and retakes with the same lesson and seed.
+/// A lab, or the versions of an attempt: all branches and retakes with the same lesson, seed and student.
 pub(crate) struct Row<'a> {
     /// Newest first, and never empty.
     pub versions: Vec<&'a Entry>,
+    pub owner: &'a Owner,
 }
 
 impl<'a> Row<'a> {
@@ -66,22 +72,30 @@ impl Listing {
     pub(crate) fn rows(&self) -> Vec<Row<'_>> {
         let mut rows: Vec<Row<'_>> = Vec::new();
         let mut indices = BTreeMap::new();
-        for Stored { entry, recording } in &self.versions {
+        for Stored { entry, recording, owner } in &self.versions {
             let index = match &entry.group {
-                Group::Attempts(id) => *indices.entry((id, recording.start.seed.0)).or_insert(rows.len()),
+                Group::Attempts(id) => {
+                    *indices.entry((id, recording.start.seed.0, owner.practising_id())).or_insert(rows.len())
+                }
                 Group::Labs => rows.len(),
             };
             match rows.get_mut(index) {
                 Some(row) => row.versions.push(entry),
-                None => rows.push(Row { versions: vec![entry] }),
+                None => rows.push(Row { versions: vec![entry], owner }),
             }
         }
         rows
     }
 
-    /// The progress that the attempts show. What is `recorded` counts too, because its attempts may have been deleted.
-    pub(crate) fn progress(&self, mut recorded: Progress) -> Progress {
-        for Stored { entry, recording } in &self.versions {
+    /// The progress of one student, or of all. What is `recorded` counts too, because its attempts may have been
+    /// deleted. It names nobody, so it does not count for a lesson that someone else has begun.
+    pub(crate) fn progress(&self, mut recorded: Progress, student: Option<&str>) -> Progress {
+        let counts = |it: &&Stored| it.owner.practising_id().is_none() && student.is_none_or(|id| it.owner.id() == id);
+        let (own, others): (Vec<&Stored>, Vec<&Stored>) = self.versions.iter().partition(counts);
+        for lesson in others.iter().filter_map(|it| it.entry.summary.lesson.as_ref()) {
+            recorded.lessons.remove(lesson);
+        }
+        for Stored { entry, recording, .. } in own {
             let Group::Attempts(id) = &entry.group else { continue };
             let Some((_, claim)) = Claim::of(recording) else { continue };
             let state = entry.summary.state();
@@ -106,7 +120,7 @@ impl Store {
         for entry in self.entries(group) {
             match entry.intact_recording() {
                 Some(recording) if !self.is_start_of_its_file(&entry) => {
-                    listing.versions.push(Stored { entry, recording })
+                    listing.versions.push(Stored::new(entry, recording))
                 }
                 _ => damaged.push(entry),
             }
@@ -148,6 +162,6 @@ impl Store {
         // Only a replay tells whether a solution was shown, so the file claims no more than the entry did.
         let progress = found.progress.min(entry.summary.progress);
         let summary = Summary { progress, score: None, bytes: None, ..entry.summary.clone() };
-        Some(Stored { entry: Entry { summary, text, ..entry.clone() }, recording })
+        Some(Stored::new(Entry { summary, text, ..entry.clone() }, recording))
     }
 }

@@ -43,6 +43,11 @@ impl LocalStorage {
         self.items.replace(items);
     }
 
+    /// The command history that the page keeps under this key.
+    pub(crate) fn history(&self, key: &str) -> Vec<String> {
+        self.items.borrow().get(key).and_then(|json| serde_json::from_str(json).ok()).unwrap_or_default()
+    }
+
     /// The writes that the page must apply, in order.
     pub(crate) fn take_writes(&self) -> Vec<Write> {
         self.writes.take()

@@ -8,7 +8,8 @@ use crate::session::{Recording, Session, Timeline};
 use std::path::Path;
 
 impl Autosave {
-    /// Marks the open challenge or incident if another version has shown its answer. Call it before each line.
+    /// Marks the open challenge or incident if another version has shown its answer, and an open graded prediction if
+    /// it has been answered there. Call it before each line.
     pub(crate) fn inherit_marks(&mut self, timeline: &mut Timeline, presenter: &mut LessonPresenter) {
         let Some(store) = &self.store else { return };
         if !self.is_attempt() || timeline.is_past() {
@@ -19,8 +20,14 @@ impl Autosave {
             if presenter.mark_retake(timeline, || store.entries(group).into_iter().map(|it| it.text).collect()) {
                 self.notices.push(Notice::Message(t!(incident_retake)));
             }
-        } else if presenter.guide.inherit_mark(timeline, |session| store.versions_of(session, self.file())) {
+            return;
+        }
+        if presenter.guide.inherit_mark(timeline, |session| store.versions_of(&session.recording(), self.file())) {
             self.notices.push(Notice::Message(t!(lesson_retake)));
+        }
+        let attempts = |session: &Session| store.attempts_of_student(&session.recording(), self.file());
+        if presenter.guide.inherit_first_answer(timeline, attempts) {
+            self.notices.push(Notice::Message(t!(lesson_prediction_answered)));
         }
     }
 
@@ -37,13 +44,12 @@ impl Autosave {
 
 impl Store {
     /// The versions of an attempt in the store and in the files to hand in, of which `file` is its own.
-    fn versions_of(&self, session: &Session, file: Option<&Path>) -> Vec<Recording> {
-        let recording = session.recording();
-        let mut entries = self.related(&recording, file);
+    pub(super) fn versions_of(&self, recording: &Recording, file: Option<&Path>) -> Vec<Recording> {
+        let mut entries = self.related(recording, file);
         self.add_files(&mut entries, file);
         let mut versions: Vec<Recording> = entries.iter().filter_map(Entry::recording).collect();
         versions.extend(self.files.as_ref().zip(file).and_then(|(files, path)| files.recording(path)));
-        versions.retain(|version| is_same_exercise(version, &recording));
+        versions.retain(|version| is_same_exercise(version, recording));
         versions
     }
 }

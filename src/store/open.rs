@@ -8,7 +8,8 @@ use super::record_file::RecordFile;
 use super::slot::Slot;
 use super::{Autosave, Entry, Files, Group, Listing, Notice, Store, Summary, file_beside};
 use crate::i18n::{Text, t};
-use crate::lesson::Claim;
+use crate::lesson::grade::personal_seed;
+use crate::lesson::{Claim, Owner};
 use crate::session::Recording;
 use std::path::{Path, PathBuf};
 
@@ -18,24 +19,42 @@ pub(crate) struct Wanted<'a> {
     pub lesson: &'a str,
     /// One of its steps is called `end`, like the note that finishes a lesson.
     pub has_end_step: bool,
-    /// Only attempts with this seed are resumed.
+    /// A seed that the user has chosen, in place of their personal one.
     pub seed: Option<u64>,
-    /// Only this student's attempts are resumed. An empty id selects those without a student.
+    /// Only this student's attempts are resumed. A script may name nobody, and then gets anyone's.
     pub student: Option<&'a str>,
-    /// The student whose personal seed `seed` is.
-    pub owner: Option<&'a str>,
     /// Starts a new attempt.
     pub anew: bool,
-    /// Opens this entry, even if it is finished.
+    /// Opens this entry, even if it is finished, unless it is another student's.
     pub entry: Option<&'a Entry>,
     /// The file of `--record`.
     pub file: Option<&'a Path>,
 }
 
 impl Wanted<'_> {
+    /// The id for a new attempt.
+    pub(crate) fn id(&self) -> Option<&str> {
+        self.student.filter(|id| !id.is_empty())
+    }
+
+    /// The seed of a new attempt, and of any that is resumed.
+    pub(crate) fn seed(&self) -> Option<u64> {
+        self.seed.or_else(|| Some(personal_seed(self.id()?, self.lesson)))
+    }
+
+    fn graded_id(&self) -> Option<&str> {
+        self.id().filter(|_| self.seed.is_none())
+    }
+
     fn accepts(&self, recording: &Recording) -> bool {
         Claim::of(recording).is_some_and(|(_, claim)| claim.id == self.lesson)
-            && self.seed.is_none_or(|seed| recording.start.seed.0 == seed)
+            && self.seed().is_none_or(|seed| recording.start.seed.0 == seed)
+            // A personal seed tells the student, even in 0.1.0, which stored no id.
+            && (self.graded_id().is_some() || self.is_for(&Owner::of(recording)))
+    }
+
+    fn is_for(&self, owner: &Owner) -> bool {
+        self.student.is_none_or(|student| owner.id() == student)
     }
 
     fn is_finished(&self, recording: &Recording) -> bool {
@@ -84,7 +103,7 @@ impl Store {
 
     /// Saves the work that continues a stored entry, or a recording from elsewhere, in the group that it belongs to.
     pub(crate) fn open_as_own(&self, recording: &Recording, origin: Option<&Entry>) -> Autosave {
-        self.autosave(Claim::of(recording).map_or(Group::Labs, |(_, claim)| Group::Attempts(claim.id)), origin)
+        self.autosave(Group::of(recording), origin)
     }
 
     /// Saves the work that continues the recording in a file as a lab. The file may be a saved lab itself.
@@ -127,9 +146,9 @@ impl Store {
     pub(crate) fn open_attempt(&self, wanted: &Wanted<'_>) -> Opened {
         let group = Group::Attempts(wanted.lesson.to_owned());
         let Listing { versions: mut stored, damaged } = self.list(Some(&group));
-        stored.retain(|it| wanted.accepts(&it.recording));
-        stored.retain(|it| wanted.student.is_none_or(|student| it.entry.summary.student == student));
-        let named = wanted.entry.and_then(|entry| stored.iter().find(|it| it.entry.name == entry.name));
+        let is_named = |it: &Stored| wanted.entry.is_some_and(|entry| it.entry.name == entry.name);
+        stored.retain(|it| wanted.accepts(&it.recording) || (is_named(it) && wanted.is_for(&it.owner)));
+        let named = stored.iter().find(|it| is_named(it));
         let requested = self.files.as_ref().zip(wanted.file).map(|(files, path)| (files, files.absolute(path)));
         let mut choice = match (&requested, named) {
             (Some((_, path)), Some(named)) => Choice::of(named, Some(path.clone())),
@@ -162,10 +181,10 @@ impl Store {
 
     /// The file in which the same student has recorded this lesson, if its folder is still there.
     fn file_of_student(&self, wanted: &Wanted<'_>, choice: &Choice<'_>, stored: &[Stored]) -> Option<PathBuf> {
-        let student = wanted.owner.or(choice.origin.map(|origin| origin.entry.summary.student.as_str()))?;
-        if student.is_empty() {
-            return None;
-        }
+        let student = match choice.origin.map(|origin| &origin.owner) {
+            Some(Owner::Practising(_)) => None,
+            owner => wanted.graded_id().or(owner.and_then(Owner::graded_id)),
+        }?;
         let file = stored.iter().filter(|it| it.entry.summary.student == student).find_map(Stored::file)?;
         self.files.as_ref()?.disk.exists(file.parent()?).then(|| file.to_owned())
     }
@@ -190,30 +209,30 @@ impl Store {
 
     /// Says whose attempt is resumed, where it is recorded, and that there is a completed one.
     fn opening_notices(&self, wanted: &Wanted<'_>, choice: &Choice<'_>, stored: &[Stored]) -> Vec<Text> {
-        let Some(files) = &self.files else { return Vec::new() };
         let mut notices = Vec::new();
         let student = choice.recording.as_ref().map(|recording| Summary::of(recording).student);
-        if let Some(student) = student.as_ref().filter(|student| !student.is_empty() && wanted.seed.is_none()) {
+        if let Some(student) = student.as_ref().filter(|student| !student.is_empty() && wanted.seed().is_none()) {
             notices.push(t!(store_resumes_student, student));
         }
-        match (wanted.file.map(|path| files.absolute(path)), &choice.file) {
-            (Some(old), Some(new)) if old != *new => {
-                notices.push(t!(store_other_file, old = files.shown(&old), new = files.shown(new)));
+        if let (Some(files), Some(new)) = (&self.files, &choice.file) {
+            match wanted.file.map(|path| files.absolute(path)) {
+                Some(old) if old == *new => {}
+                Some(old) => notices.push(t!(store_other_file, old = files.shown(&old), new = files.shown(new))),
+                None => notices.push(t!(store_recorded_in, file = files.shown(new))),
             }
-            (None, Some(file)) => notices.push(t!(store_recorded_in, file = files.shown(file))),
-            _ => {}
         }
         let is_open_finished = choice.recording.as_ref().is_some_and(|recording| wanted.is_finished(recording));
-        let student = student.as_deref().or(wanted.owner).unwrap_or_default();
+        let student = student.as_deref().or(wanted.graded_id()).unwrap_or_default();
         // Neither another random incident nor another student's attempt is an earlier one of this work.
         let is_repeated = |it: &&Stored| {
-            wanted.seed.is_some()
+            wanted.seed().is_some()
                 || (it.recording.hidden_inputs() == 0 && Summary::of(&it.recording).student == student)
         };
         if is_open_finished && wanted.entry.is_none() {
             notices.push(t!(store_resumes_finished));
         } else if !is_open_finished && stored.iter().filter(is_repeated).any(|it| wanted.is_finished(&it.recording)) {
-            notices.push(t!(store_completed_before));
+            let is_native = self.files.is_some();
+            notices.push(if is_native { t!(store_completed_before) } else { t!(store_completed_before_in_browser) });
         }
         notices
     }
@@ -248,14 +267,14 @@ fn choose_for_file<'a>(files: &Files, requested: &Path, wanted: &Wanted<'_>, sto
     if wanted.anew {
         return new_attempt;
     }
-    let beside = file_beside(requested, wanted.owner.unwrap_or_default(), wanted.lesson, wanted.lesson);
+    let beside = file_beside(requested, wanted.graded_id().unwrap_or_default(), wanted.lesson, wanted.lesson);
     let mut used = files.used(requested);
     if !used.is_empty() {
         used.extend(files.used(&beside));
     }
     // With one seed there is one file, the first. Otherwise the last file has the newest attempt.
     let is_personal = |it: Recording| wanted.accepts(&it) && !Summary::of(&it).student.is_empty();
-    if wanted.seed.is_none() && !files.recording(requested).is_some_and(is_personal) {
+    if wanted.seed().is_none() && !files.recording(requested).is_some_and(is_personal) {
         used.reverse();
     }
     let is_in_used_file = |it: &Stored| it.file().is_some_and(|file| used.iter().any(|path| path == file));
@@ -274,7 +293,7 @@ fn choose_for_file<'a>(files: &Files, requested: &Path, wanted: &Wanted<'_>, sto
         };
         // Without a personal seed, `student-2.rec` may be someone else's rather than a second attempt.
         let is_own =
-            path == requested || *path == beside || wanted.seed.is_some() || latest.is_some_and(is_in_used_file);
+            path == requested || *path == beside || wanted.seed().is_some() || latest.is_some_and(is_in_used_file);
         if is_own && !(wanted.is_finished(current) && wanted.is_finished(&in_file)) {
             return Choice { recording: Some(current.clone()), origin: latest, file: Some(path.clone()) };
         }

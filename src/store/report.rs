@@ -1,12 +1,13 @@
 //! What the user is told about saved work. "Saved" is said only of what the last save has written.
 
 use super::autosave::Stage;
+use super::hand_in::suggested_name;
 use super::history::has_changes_beyond;
 use super::record_file::Holds;
-use super::{Autosave, Damaged, Entry, Group, HandIn, Listing, Row, Store, Summary, file_name};
+use super::{Autosave, Damaged, Entry, Group, HandIn, Listing, Row, Store, Summary};
 use crate::i18n::{Text, t};
 use crate::lesson::grade::{PartialCredit, Score};
-use crate::lesson::{Claim, LessonPresenter, Phase};
+use crate::lesson::{Claim, LessonPresenter, Owner, Phase};
 use crate::session::{Recording, Session};
 use crate::shell::quote;
 use std::cmp::Ordering;
@@ -25,13 +26,21 @@ enum FileResult {
     Better(Option<Score>),
 }
 
-fn suggested_name(presenter: &LessonPresenter) -> String {
-    file_name(&presenter.student().unwrap_or_default(), &presenter.guide.flow.lesson.id)
-}
-
-/// Puts a warning before what is said about handing in an attempt that has no student id.
-pub(crate) fn with_id_warning(student: Option<&str>, text: Text) -> Text {
-    if student.is_none_or(str::is_empty) { Text::join([t!(store_without_id), text], "\n") } else { text }
+/// Puts a warning before what is said about an attempt that is practice.
+fn with_practice_warning(owner: &Owner, text: Text) -> Text {
+    match owner {
+        Owner::Anonymous => Text::join(
+            [t!(store_without_id), text],
+            "
+",
+        ),
+        Owner::Practising(_) => Text::join(
+            [t!(store_practice), text],
+            "
+",
+        ),
+        Owner::Graded(_) => text,
+    }
 }
 
 /// Adds the partial credit of a score to its description.
@@ -70,6 +79,13 @@ impl HandIn {
     pub(crate) fn saved_as(&self, file: &str) -> Text {
         let result = grade(self.score);
         if self.is_present { t!(store_saved_present, file, result) } else { t!(store_saved_better, file, result) }
+    }
+
+    /// The same for a download, with its challenges, and with a warning if it is practice.
+    pub(crate) fn downloaded(&self) -> Text {
+        let challenges = self.score.and_then(|score| score.challenges).filter(|challenges| challenges.total > 0);
+        let unaided = challenges.map(|it| t!(lesson_unaided, unaided = it.unaided, total = it.total));
+        with_practice_warning(&self.owner, Text::join([self.saved_as(&self.name)].into_iter().chain(unaided), " "))
     }
 }
 
@@ -110,24 +126,41 @@ impl Autosave {
         self.store_error.is_some() && !is_in_file
     }
 
+    /// Whether an attempt has work that is neither stored, nor in the recording that the user has `exported`.
+    pub(crate) fn has_lost_work(&self, session: &Session, exported: Option<&Recording>) -> bool {
+        let is_exported = exported.is_some_and(|old| !has_changes_beyond(&session.recording(), old));
+        self.is_attempt() && !self.is_empty() && self.is_unsaved() && !is_exported
+    }
+
     /// What the last screen of a lesson or an incident says about handing it in.
     pub(crate) fn submission(&self, presenter: &LessonPresenter) -> Option<Text> {
         (presenter.guide.flow.phase() == Phase::Over).then(|| match &self.file {
             Some(file) if self.is_attempt() && self.file_error.is_some() => {
                 t!(store_submit_failed, file = file.shown())
             }
-            _ => self.file_to_submit(presenter).unwrap_or_else(|| {
-                self.with_id_reminder(presenter, t!(store_submit_save, file = suggested_name(presenter)))
-            }),
+            _ => self.file_to_submit().unwrap_or_else(|| self.result_without_file(presenter)),
         })
     }
 
-    /// Like [`with_id_warning`], unless the attempt began with that news. A file that is ready to hand in always has it.
-    pub(crate) fn with_id_reminder(&self, presenter: &LessonPresenter, text: Text) -> Text {
-        if self.has_announced_practice { text } else { with_id_warning(presenter.student().as_deref(), text) }
+    fn result_without_file(&self, presenter: &LessonPresenter) -> Text {
+        let mut lines = Vec::new();
+        // The debrief of an incident has its points.
+        if !presenter.is_incident() {
+            lines.push(t!(store_result, result = grade(Some(presenter.score(self.points)))));
+        }
+        match (&self.owner, self.store.as_ref().is_some_and(|store| store.files.is_none())) {
+            (Owner::Practising(_), _) => {}
+            (_, true) => lines.push(t!(store_submit_download)),
+            (_, false) => lines.push(t!(store_submit_save, file = self.suggested_name(presenter))),
+        }
+        with_practice_warning(&self.owner, Text::join(lines, "\n"))
     }
 
-    fn file_to_submit(&self, presenter: &LessonPresenter) -> Option<Text> {
+    fn suggested_name(&self, presenter: &LessonPresenter) -> String {
+        suggested_name(&self.owner, &presenter.guide.flow.lesson.id)
+    }
+
+    fn file_to_submit(&self) -> Option<Text> {
         let file = self.file.as_ref()?;
         if !self.is_attempt() || file.holds == Holds::Nothing {
             return None;
@@ -137,10 +170,12 @@ impl Autosave {
             Holds::Better => t!(store_submit_better, result),
             _ => t!(store_submit_result, result),
         };
-        let mut lines = vec![score, t!(store_submit, file = file.shown())];
-        lines.extend(file.more_unaided().map(|file| t!(store_submit_unaided, file)));
-        let text = Text::join(lines, "\n");
-        Some(with_id_warning(presenter.student().as_deref(), text))
+        let mut lines = vec![score];
+        if self.owner.practising_id().is_none() {
+            lines.push(t!(store_submit, file = file.shown()));
+            lines.extend(file.more_unaided().map(|file| t!(store_submit_unaided, file)));
+        }
+        Some(with_practice_warning(&self.owner, Text::join(lines, "\n")))
     }
 
     /// The errors of the last save and the copies that were made, to be printed on exit.
@@ -229,7 +264,7 @@ impl Autosave {
     /// and `selector` is the command line that selects it.
     pub(crate) fn farewell(&self, presenter: &LessonPresenter, resume: Option<String>, selector: &str) -> Option<Text> {
         let resume = resume.map_or_else(|| t!(store_attempt_saved, command = selector), Text::Verbatim);
-        let command = format!("{selector} --export {}", suggested_name(presenter));
+        let command = format!("{selector} --export {}", self.suggested_name(presenter));
         let is_superseded = self.slot.iter().any(|it| it.is_superseded());
         let is_over = presenter.guide.flow.phase() == Phase::Over;
         let is_complete = is_over || presenter.score(self.points).passed;
@@ -237,23 +272,21 @@ impl Autosave {
         let has_trials = presenter.guide.flow.step().is_some_and(|step| !step.check.trials(step.challenge).is_empty());
         Some(match &self.file {
             Some(file) if self.is_empty() && file.holds == Holds::Better && self.file_error.is_none() => {
-                self.file_to_submit(presenter)?
+                self.file_to_submit()?
             }
             _ if self.is_empty() => return None,
             _ if self.is_unsaved() => t!(store_attempt_not_saved),
             Some(file) if self.file_error.is_some() => t!(store_file_out_of_date, file = file.shown(), command),
-            _ if is_superseded => {
-                Text::join([t!(store_superseded)].into_iter().chain(self.file_to_submit(presenter)), "\n")
-            }
-            Some(_) if is_over => self.file_to_submit(presenter)?,
+            _ if is_superseded => Text::join([t!(store_superseded)].into_iter().chain(self.file_to_submit()), "\n"),
+            Some(_) if is_over => self.file_to_submit()?,
             Some(file) if is_complete || file.holds == Holds::Better || has_trials => {
-                Text::join([resume, self.file_to_submit(presenter)?], "\n")
+                Text::join([resume, self.file_to_submit()?], "\n")
             }
-            None if is_complete => {
+            None if is_complete && self.owner.practising_id().is_none() => {
                 let slot = self.slot.as_ref()?;
                 let text = t!(store_complete_export, file = slot.backend.location(&slot.name), command);
-                // The last screen has had the reminder.
-                if is_over { text } else { self.with_id_reminder(presenter, text) }
+                // The first or the last screen has had the warning.
+                if is_over || self.has_announced_practice { text } else { with_practice_warning(&self.owner, text) }
             }
             _ => resume,
         })
@@ -277,7 +310,11 @@ impl Store {
             minutes => t!(store_age_days, days = minutes / 1_440),
         };
         let file = self.files.as_ref().zip(summary.file.as_ref()).map(|(files, path)| files.shown(path));
-        [Text::Verbatim(summary.student.clone()), result(summary), age, Text::Verbatim(file.unwrap_or_default())]
+        let student = match entry.owner() {
+            Owner::Practising(student) => t!(store_student_practising, student),
+            owner => Text::Verbatim(owner.id().to_owned()),
+        };
+        [student, result(summary), age, Text::Verbatim(file.unwrap_or_default())]
     }
 
     fn file_result(&self, entry: &Entry) -> FileResult {
@@ -316,7 +353,7 @@ impl Store {
         let cells = [student, grade(self.verified(&entry.text, entry.summary.score)), age];
         let attempt = Text::join(cells.into_iter().filter(|cell| *cell != Text::default()), "; ");
         let text = t!(store_exported, lesson = entry.summary.lesson.clone().unwrap_or_default(), attempt, file);
-        with_id_warning(Some(&entry.summary.student), text)
+        with_practice_warning(&entry.owner(), text)
     }
 
     /// Names the versions that are listed with a better result than `best`, but lack the student's id or do not earn that

@@ -4,7 +4,7 @@ import { signal } from "@preact/signals";
 import { FIRST_COMPARISON } from "./compare/Comparison";
 import { DrillJob } from "./drill/job";
 import { classify, type Folder } from "./files";
-import type { Catalogue, DrillResult, FindingView, SavedWork, Target, Upload } from "./generated";
+import type { Catalogue, DrillResult, FindingView, SavedRow, SavedWork, Target, Upload } from "./generated";
 import { Lab, type Origin, type TabState } from "./lab/lab";
 import { decompress, formatLink, type Link, parseLink, randomSeed } from "./link";
 import { chooseLanguage, language, t } from "./messages";
@@ -16,18 +16,25 @@ import { chosenMode } from "./settings";
 import { type SharedLink, shareLink } from "./share";
 import { Simulator } from "./simulator";
 import * as storage from "./storage";
+import { confirmStudent, followAttemptOf, needsConfirmation, student } from "./student";
 import { downloadSubmission, warnOfDamage } from "./submission";
 import { downloadRecording } from "./transfer";
 
 export type Page = "loading" | "home" | "drill" | Lab;
+
+export interface StudentQuestion {
+  suggested: string;
+  /** Takes the id, or `undefined` if the dialog is dismissed. */
+  answer(id?: string): void;
+}
 
 export class App {
   readonly page = signal<Page>("loading");
   /** Replaced whenever the start page is shown. */
   readonly catalogue = signal<Catalogue | undefined>(undefined);
   readonly savedWork = signal<SavedWork>({ rows: [], damaged: [] });
-  /** While the student dialog is open, takes the id, or `undefined` if the dialog is dismissed. */
-  readonly onStudent = signal<((id?: string) => void) | undefined>(undefined);
+  /** Set while the student dialog is open. */
+  readonly studentQuestion = signal<StudentQuestion | undefined>(undefined);
   /** The content of the Share dialog while it is open. */
   readonly shared = signal<SharedLink | undefined>(undefined);
   readonly worksOffline = signal(false);
@@ -41,6 +48,8 @@ export class App {
   private hasListingFailed = false;
   /** The user is stopping the simulator while a lab is open. */
   private reopensLab = false;
+  /** The student who has asked for the next lesson, until its address has been read. */
+  private continuing?: string;
 
   constructor() {
     addEventListener("focus", () => this.lab?.readOtherTabs());
@@ -64,7 +73,7 @@ export class App {
   navigate() {
     if (this.lab && !this.lab.confirmLeaving()) return;
     this.closeLab();
-    this.onStudent.value?.();
+    this.studentQuestion.value?.answer();
     this.shared.value = undefined;
     if (!this.configured) this.show(location.hash ? "loading" : "home");
     this.queuedRoutes++;
@@ -111,7 +120,14 @@ export class App {
         report(error);
       }
     }
-    this.savedWork.value = { rows: labs.map(({ id }) => ({ versions: [id], best: id, progress: "new" })), damaged: [] };
+    const row = ({ id, student }: storage.SavedLab): SavedRow => ({
+      versions: [id],
+      best: id,
+      progress: "new",
+      student,
+      isPractice: false,
+    });
+    this.savedWork.value = { rows: labs.map(row), damaged: [] };
   }
 
   /** For an attempt, this downloads the file to hand in. If that cannot be chosen, it downloads the given version. */
@@ -127,16 +143,18 @@ export class App {
 
   /** Asks for the student id. An open lesson switches to that student's attempt, because the id determines the seed. */
   async identify() {
-    if (!(await this.askStudent())) return;
     const lesson = this.lab?.lesson;
+    if (!(await this.askStudent(lesson?.student ?? student()))) return;
     if (!lesson) await this.showHome();
-    else if ((lesson.student ?? "") !== storage.student()) this.go({ lesson: lesson.id });
+    else if (lesson.student !== student()) this.go({ lesson: lesson.id });
   }
 
   async restartLesson() {
-    const lesson = this.lab?.lesson?.id;
+    const lesson = this.lab?.lesson;
     if (!lesson || !confirm(t("restart_confirm")) || !this.lab?.confirmLeaving()) return;
-    await this.open(attempt(lesson, false), { title: lesson }, { lesson });
+    const seed = lesson.seed ?? undefined;
+    const target = { ...attempt(lesson.id, lesson.student, false), seed };
+    await this.open(target, { title: lesson.id }, { lesson: lesson.id, seed });
   }
 
   async setCourse(files: Files | null) {
@@ -215,8 +233,8 @@ export class App {
     return lab;
   }
 
-  private go(link: Link) {
-    history.pushState(null, "", formatLink(link));
+  private go(link: Link, method: "pushState" | "replaceState" = "pushState") {
+    history[method](null, "", formatLink(link));
     this.navigate();
   }
 
@@ -246,6 +264,8 @@ export class App {
   private async route() {
     const { link, kind } = parseLink(location.hash);
     const tab: TabState | null = history.state;
+    const known = this.continuing ?? tab?.student;
+    this.continuing = undefined;
     if (link.lang && !storage.read("language")) await this.translate(link.lang);
     if (!kind) return this.showHome();
     if (kind === "drill") this.show("drill");
@@ -257,6 +277,13 @@ export class App {
     const id = tab?.lab ?? link.lab ?? "";
     const saved = storage.savedLab(id);
     if (saved) {
+      if (saved.lesson && !tab && needsConfirmation()) {
+        await this.listSavedWork();
+        const owner = this.savedWork.value.rows.find((row) => row.versions.includes(id))?.student ?? saved.student;
+        const isAnswered = await this.askStudent(owner);
+        if (!isAnswered && owner) return this.leaveQuestion();
+        if (isAnswered && student() !== owner) return this.go({ lesson: saved.lesson }, "replaceState");
+      }
       // An attempt that opened in the past would seem to have lost its progress.
       const at = saved.lesson ? undefined : saved.at;
       const origin = { title: saved.title, compared: tab?.compared };
@@ -269,9 +296,8 @@ export class App {
     if (kind === "policies" && !tab) origin.compared = FIRST_COMPARISON;
     let target: Target;
     if (kind === "lesson") {
-      const resume = !tab && link.seed === undefined;
-      if (resume) await this.askStudentOnce(value);
-      target = attempt(value, resume);
+      if (known === undefined && !(await this.askStudentOnce(value, link.seed))) return this.leaveQuestion();
+      target = attempt(value, known ?? student(), !tab && link.seed === undefined);
     } else if (kind === "scenario") {
       target = { source: { scenario: { name: value } } };
       origin.scenario = value;
@@ -293,12 +319,20 @@ export class App {
     }
   }
 
-  /** The id cannot be added to a recording later, so the first lesson asks for it. */
-  private async askStudentOnce(name: string) {
-    if (storage.read("student") !== undefined) return;
+  /** The id cannot be changed later, so a visit's first lesson asks for it. Returns false if the lesson must not open. */
+  private async askStudentOnce(name: string, seed: string | undefined): Promise<boolean> {
+    const suggested = student();
+    // A link with a seed opens practice, which needs no id.
+    if (!needsConfirmation() || (seed !== undefined && !suggested)) return true;
     const { lessons } = await this.simulator.call("catalogue", null);
     const isLesson = lessons.some(({ id, number }) => id === name || number === Number.parseInt(name, 10));
-    if (isLesson || name.startsWith("incident-")) await this.askStudent();
+    if (!isLesson && !suggested && !name.startsWith("incident-")) return true;
+    return (await this.askStudent(suggested)) || !suggested;
+  }
+
+  /** Returns to the start page, unless another address has dismissed the question. */
+  private leaveQuestion(): void {
+    if (!this.queuedRoutes) this.go({}, "replaceState");
   }
 
   /** Opens a lab at the position that this tab last showed, unless that lies beyond what was saved. */
@@ -315,20 +349,21 @@ export class App {
   private async open(target: Target, origin: Origin, address?: Link) {
     if (this.lab) this.lab.active = false;
     const store = { items: storage.storeItems(), random: Math.random().toString(36).slice(2), title: origin.title };
-    const { lesson, warnings, needsTerminal, saved } = await this.simulator
-      .call("open", { target, history: storage.commandHistory(), storage: store })
-      .catch((error) => {
-        if (this.lab) this.lab.active = true;
-        // Restarts the clock.
-        this.lab?.send({ tick: 0 });
-        throw error;
-      });
+    const opened = await this.simulator.call("open", { target, storage: store }).catch((error) => {
+      if (this.lab) this.lab.active = true;
+      // Restarts the clock.
+      this.lab?.send({ tick: 0 });
+      throw error;
+    });
+    const { lesson, warnings, needsTerminal, saved } = opened;
+    if (lesson) followAttemptOf(lesson.student);
     if (address) history.pushState(null, "", formatLink(address));
     notices.value = [];
     for (const warning of warnings) notify(warning);
     if (lesson) warnOfDamage();
     if (saved) checkPersistence();
-    const lab = new Lab(this.simulator, origin, lesson, saved ?? undefined, (notRun, next) => {
+    const lab = new Lab(this.simulator, origin, opened, (notRun, next) => {
+      if (next) this.continuing = lesson?.student;
       this.go(next ? { lesson: next } : {});
       // Opening the next lesson clears the notices, so this one comes after it.
       if (notRun.length) this.run(async () => notify(new Problem("not_run", notRun.join("\n"))));
@@ -368,19 +403,19 @@ export class App {
   }
 
   /** Returns false if the dialog was dismissed. */
-  private async askStudent() {
-    const id = await new Promise<string | undefined>((resolve) => {
-      this.onStudent.value = resolve;
+  private async askStudent(suggested: string): Promise<boolean> {
+    const id = await new Promise<string | undefined>((answer) => {
+      this.studentQuestion.value = { suggested, answer };
     });
-    this.onStudent.value = undefined;
-    if (id !== undefined) storage.write("student", id);
+    this.studentQuestion.value = undefined;
+    if (id !== undefined) confirmStudent(id);
     return id !== undefined;
   }
 }
 
 /** With `resume`, the student's latest attempt continues if it is unfinished. */
-const attempt = (name: string, resume: boolean): Target => ({
-  source: { lesson: { name, student: storage.student() || null, random: randomSeed(), resume } },
+const attempt = (name: string, id: string, resume: boolean): Target => ({
+  source: { lesson: { name, student: id || null, random: randomSeed(), resume } },
 });
 
 const pathsOf = ({ files, withheld }: Upload): string[] => Object.keys({ ...files, ...withheld });

@@ -363,9 +363,25 @@ export type OpenedLab = { lesson: OpenedLesson | null, warnings: Array<Problem>,
 /**
  * The id of the saved lab that was opened.
  */
-saved: string | null, };
+saved: string | null,
+/**
+ * The key of the command history that it adds to.
+ */
+history: string, };
 
-export type OpenedLesson = { id: string, student: string | null, next: string | null, };
+export type OpenedLesson = { id: string,
+/**
+ * Empty for an attempt without an id.
+ */
+student: string,
+/**
+ * It has the student's personal seed.
+ */
+isGraded: boolean,
+/**
+ * Set if a new attempt of this student would get another seed.
+ */
+seed: string | null, next: string | null, };
 
 /**
  * What the web page shows.
@@ -573,7 +589,7 @@ export type RejectedFix = { fix: string, reason: string, };
  */
 export type Reply = { "locale": null } | { "course": string } | { "catalogue": Catalogue } | { "open": OpenedLab } | { "input": Update } | { "checkpoint": Saved } | { "snapshot": Snapshot } | { "savedWork": SavedWork } | { "handIn": Submission | null } | { "handInSaved": Submission } | { "examine": DropReply } | { "confidential": string | null } | { "menu": Menu | null } | { "drill": DrillResult } | { "fingerprint": string | null };
 
-export type Request = { "locale": string } | { "course": { [key in string]: string } | null } | "catalogue" | { "open": { target: Target, history: Array<string>, storage: Storage, } } | { "input": Input } | "checkpoint" | "snapshot" | { "savedWork": { [key in string]: string } } | { "handIn": { items: { [key in string]: string }, name: string | null, } } | { "handInSaved": { items: { [key in string]: string }, id: string, } } | { "examine": Dropped } | { "confidential": string } | { "menu": DiagramSubject } | { "drill": DrillRequest } | { "fingerprint": { name: string, seed?: string, } };
+export type Request = { "locale": string } | { "course": { [key in string]: string } | null } | "catalogue" | { "open": { target: Target, storage: Storage, } } | { "input": Input } | "checkpoint" | "snapshot" | { "savedWork": { [key in string]: string } } | { "handIn": { items: { [key in string]: string }, name: string | null, } } | { "handInSaved": { items: { [key in string]: string }, id: string, } } | { "examine": Dropped } | { "confidential": string } | { "menu": DiagramSubject } | { "drill": DrillRequest } | { "fingerprint": { name: string, seed?: string, } };
 
 /**
  * A finished request.
@@ -665,7 +681,15 @@ at: string | null, view: number, };
 /**
  * A lab, or the versions of an attempt, newest first.
  */
-export type SavedRow = { versions: Array<string>, best: string, progress: string, };
+export type SavedRow = { versions: Array<string>, best: string, progress: string,
+/**
+ * Empty for a lab, and for an attempt without an id.
+ */
+student: string,
+/**
+ * It has the id, but not the personal seed.
+ */
+isPractice: boolean, };
 
 /**
  * The saved labs, by id.
@@ -816,7 +840,7 @@ export type StopKind = "client" | "name" | "node" | "address" | "virtualIp" | "m
  */
 export type Storage = {
 /**
- * The saved labs and the progress in local storage, by key.
+ * The saved labs, the progress and the command histories in local storage, by key.
  */
 items: { [key in string]: string },
 /**
@@ -833,7 +857,7 @@ title: string, };
  */
 export type Submission = { name: string, recording: string,
 /**
- * Its name and its results, after a warning if it has no student id.
+ * Its name and its results, after a warning if it is practice.
  */
 result: string,
 /**

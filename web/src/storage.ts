@@ -13,7 +13,7 @@ type Progress = (typeof PROGRESS)[number];
 export type Position = Pick<Target, "at" | "view">;
 
 /** Other copies of the site may share this origin. */
-const PREFIX = `swarmlab:${new URL(".", location.href).pathname}:`;
+export const PREFIX = `swarmlab:${new URL(".", location.href).pathname}:`;
 
 /** Values that the browser refused to store. They last as long as the page. */
 const unsaved = new Map<string, string>();
@@ -75,23 +75,23 @@ export function remove(key: string) {
   storage()?.removeItem(PREFIX + key);
 }
 
-export const student = () => read("student") ?? "";
-
-/** The current student's progress in each lesson. What was recorded counts too, since its attempts may be deleted. */
-export function progressIn(rows: SavedRow[]): (lesson: string) => Progress {
-  const attempts = rows.map((row) => ({ ...savedLab(row.best), progress: row.progress }));
+/** A student's progress in each lesson. What was recorded counts too, since its attempts may be deleted. */
+export function progressIn(rows: SavedRow[], student: string): (lesson: string) => Progress {
+  const own = rows.filter((row) => row.student === student && !row.isPractice);
+  const attempts = own.map((row) => ({ lesson: savedLab(row.best)?.lesson, progress: row.progress }));
   return (lesson) => {
-    const own = attempts.filter((attempt) => attempt.lesson === lesson && attempt.student === student());
-    const states = [read(`progress:${lesson}:${student()}`), ...own.map((attempt) => attempt.progress)];
-    return PROGRESS.findLast((state) => states.includes(state)) ?? "new";
+    const states = attempts.filter((attempt) => attempt.lesson === lesson).map((attempt) => attempt.progress);
+    return (
+      PROGRESS.findLast((state) => states.includes(state) || state === read(`progress:${lesson}:${student}`)) ?? "new"
+    );
   };
 }
 
-/** The version that the student saved last, among the attempts that they have not finished. */
-export function unfinishedIn(rows: SavedRow[]): SavedLab | undefined {
-  const ids = rows.filter((row) => !["assisted", "done"].includes(row.progress)).flatMap((row) => row.versions);
-  const own = ids.flatMap((id) => savedLab(id) ?? []).filter((lab) => lab.lesson && lab.student === student());
-  return own.sort((one, other) => other.savedAt - one.savedAt)[0];
+/** The version that a student saved last, among the attempts that they have not finished. */
+export function unfinishedIn(rows: SavedRow[], student: string): SavedLab | undefined {
+  const open = rows.filter((row) => row.student === student && !["assisted", "done"].includes(row.progress));
+  const versions = open.flatMap((row) => row.versions).flatMap((id) => savedLab(id) ?? []);
+  return versions.filter((lab) => lab.lesson).sort((one, other) => other.savedAt - one.savedAt)[0];
 }
 
 /** The stored value of a lab, even if it is damaged. */
@@ -119,9 +119,9 @@ export function savedLabs(): SavedLab[] {
     .sort((a, b) => b.savedAt - a.savedAt);
 }
 
-/** The labs and the progress, for the library's store. */
+/** The labs, the progress and the command histories, for the library's store. */
 export function storeItems(): Files {
-  const names = keys().filter((key) => /^(lab|progress):/.test(key));
+  const names = keys().filter((key) => /^(lab:|progress:|history)/.test(key));
   return Object.fromEntries(names.map((key) => [key, read(key) ?? ""]));
 }
 
@@ -152,12 +152,8 @@ export const hasUnsavedLabs = () => [...unsaved.keys()].some((key) => key.starts
 
 export const deleteLab = (id: string) => remove(`lab:${id}`);
 
-export function commandHistory(): string[] {
-  const lines = readJson("history");
-  return Array.isArray(lines) ? lines.map(String) : [];
-}
-
-export function addToHistory(lines: string[]) {
-  const kept = [...commandHistory(), ...lines].filter((line) => line.length <= 1000).slice(-200);
-  write("history", JSON.stringify(kept));
+export function addToHistory(key: string, lines: string[]): void {
+  const earlier = readJson(key);
+  const all = [...(Array.isArray(earlier) ? earlier.map(String) : []), ...lines];
+  write(key, JSON.stringify(all.filter((line) => line.length <= 1000).slice(-200)));
 }

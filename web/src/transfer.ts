@@ -21,7 +21,7 @@ export function downloadChecked(simulator: Simulator, name: string, text: string
 }
 
 /** Downloads exactly this recording. For an attempt, the name differs from that of the file to hand in. */
-export function downloadRecording(simulator: Simulator, text: string, lesson?: string, student?: string | null) {
+export function downloadRecording(simulator: Simulator, text: string, lesson?: string, student?: string) {
   const parts = lesson ? [student, lesson, "version"] : ["lab"];
   downloadChecked(simulator, `${parts.filter(Boolean).join("-")}.rec`, text);
 }

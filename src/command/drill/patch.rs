@@ -34,6 +34,8 @@ impl Base {
         let written = write(path, patch);
         if written && !args.quiet {
             self.explain(path, patch, uses_labels);
+        } else {
+            errln!("There is no patch to review. Run the drill again, with a --patch file that can be written.");
         }
         written
     }

@@ -140,7 +140,7 @@ pub fn run(
 /// Prints whether an attempt is saved, and what to hand in. `recording` is any state of it, and `resume` is the sentence that
 /// says how to continue it.
 pub fn say_farewell(saver: &Saver, presenter: &LessonPresenter, recording: &Recording, resume: Option<String>) {
-    let student = presenter.student();
+    let student = presenter.owner().graded_id().map(str::to_owned);
     let selector = match Request::of(recording) {
         Some(request) => {
             let seed = student.is_none().then(|| recording.start.seed.0.to_string());

@@ -9,9 +9,8 @@ use crate::args::{IncidentArgs, PresentArgs};
 use crate::command::lesson::{course_folder, incident_sources};
 use crate::command::output::is_toml;
 use crate::command::{locale, saving, screen};
-use crate::i18n::{Locale, t};
+use crate::i18n::Locale;
 use crate::lesson::Notice;
-use crate::lesson::grade::personal_seed;
 use crate::lesson::incident::{Catalogue, Exercise, Request};
 use crate::session::Recording;
 use crate::store::{Entry, Group, Wanted};
@@ -44,7 +43,10 @@ pub fn incident(args: &IncidentArgs) -> u8 {
         (Some(seeds), _) => catalogue(course).and_then(|catalogue| verify::verify(&catalogue, args, seeds)),
         (None, Some(file)) => from_stack::add(file, course),
         (None, None) if args.saved.is_given() => serve_saved(args),
-        (None, None) => requested(args).and_then(|request| run(&request, args, None)),
+        (None, None) => {
+            let student = student_of(args, None);
+            requested(args, student.as_deref()).and_then(|request| run(&request, args, student.as_deref(), None))
+        }
     })
 }
 
@@ -55,7 +57,12 @@ pub(super) fn reopen(entry: &Entry) -> Result<u8, String> {
 
 fn run_saved(entry: &Entry, args: &IncidentArgs) -> Result<u8, String> {
     let request = entry.summary.lesson.as_deref().and_then(Request::parse).ok_or("this is not a saved incident")?;
-    run(&request, args, Some(entry))
+    run(&request, args, student_of(args, Some(entry)).as_deref(), Some(entry))
+}
+
+fn student_of(args: &IncidentArgs, entry: Option<&Entry>) -> Option<String> {
+    let ask = || student::confirm(entry, args.record.as_deref(), locale(args.lang));
+    if args.seed.is_some() { None } else { args.student.clone().or_else(ask) }
 }
 
 /// The saved incidents that the options select.
@@ -91,14 +98,15 @@ fn request_at(level: u8, args: &IncidentArgs) -> Result<Request, String> {
     Request::new(level, args.topic.as_deref())?.limited_to(&args.only)
 }
 
-/// The kind of incident that the options name. If they name nothing, it is that of the latest unfinished one.
-fn requested(args: &IncidentArgs) -> Result<Request, String> {
+/// The kind of incident that the options name. If they name nothing, it is that of the student's latest unfinished one.
+fn requested(args: &IncidentArgs, student: Option<&str>) -> Result<Request, String> {
     let (IncidentArgs { level: None, topic: None, seed: None, student: None, record: None, anew: false, .. }, true) =
         (args, args.only.is_empty())
     else {
         return request_at(args.level.unwrap_or(1), args);
     };
-    let saved = selection(args).entries();
+    let mut saved = selection(args).entries();
+    saved.retain(|entry| student.is_none_or(|student| entry.owner().id() == student));
     let is_latest =
         |entry: &&Entry| saved.iter().find(|it| it.group == entry.group).is_some_and(|it| it.name == entry.name);
     let unfinished = saved.iter().filter(is_latest).find(|entry| !entry.summary.is_finished());
@@ -120,39 +128,33 @@ fn check_record_file(path: Option<&Path>) -> Result<(), String> {
     }
 }
 
-/// The remembered id, for a new incident that the options give no seed. An id always selects the same incident, so a
-/// student who has submitted theirs gets a random one for practice, unless they record it.
-fn remembered_student(request: &Request, args: &IncidentArgs) -> Option<String> {
-    let student = student::known_id()?;
-    let saved = saving::store(args.course.as_deref()).entries(Some(&Group::Attempts(request.id())));
-    let has_submitted = saved.iter().any(|entry| entry.summary.student == student && entry.summary.is_finished());
-    (args.record.is_some() || !has_submitted).then_some(student)
+/// An id always selects the same incident, so a student who has submitted theirs gets a random one for practice, or their
+/// unfinished one. That is so unless the options ask for the graded incident.
+fn practice_seed(id: &str, args: &IncidentArgs, student: &str) -> Option<u64> {
+    if args.student.is_some() || args.record.is_some() {
+        return None;
+    }
+    let saved = saving::store(args.course.as_deref()).list(Some(&Group::Attempts(id.to_owned()))).of_student(student);
+    saved.versions.iter().find(|it| it.owner.graded_id().is_some() && it.entry.summary.is_finished())?;
+    let unfinished = saved.versions.first().filter(|it| !args.anew && !it.entry.summary.is_finished());
+    match unfinished {
+        Some(it) => it.owner.practising_id().map(|_| it.recording.start.seed.0),
+        None => Some(random_seed()),
+    }
 }
 
-fn run(request: &Request, args: &IncidentArgs, entry: Option<&Entry>) -> Result<u8, String> {
+fn run(request: &Request, args: &IncidentArgs, student: Option<&str>, entry: Option<&Entry>) -> Result<u8, String> {
     let (id, locale, file) = (request.id(), locale(args.lang), args.record.as_deref());
-    let seed = args.seed.or_else(|| args.student.as_ref().map(|student| personal_seed(student, &id)));
     check_record_file(file)?;
-    let owner = args.student.as_deref();
-    let mut wanted = Wanted { lesson: &id, seed, owner, anew: args.anew, entry, file, ..Wanted::default() };
+    student.into_iter().for_each(student::remember);
+    let is_chosen = |student: &str| entry.is_some_and(|entry| entry.owner().id() == student);
+    let seed = args.seed.or_else(|| practice_seed(&id, args, student.filter(|student| !is_chosen(student))?));
+    let wanted = Wanted { lesson: &id, seed, student, anew: args.anew, entry, file, ..Wanted::default() };
     let mut opened = attempts::open(&saving::store(args.course.as_deref()), &wanted);
-    if let Some(student) = owner {
-        student::remember(student);
-    }
-    let remembered =
-        if seed.is_none() && opened.recording.is_none() { remembered_student(request, args) } else { None };
-    if let Some(student) = &remembered {
-        wanted.seed = Some(personal_seed(student, &id));
-        wanted.owner = Some(student.as_str());
-        opened = attempts::open(&saving::store(args.course.as_deref()), &wanted);
-    }
     let course = args.course.clone().or_else(|| opened.autosave.details.course.clone());
     if course != args.course {
         // The file to hand in must be graded with the course that the attempt remembers.
         opened = attempts::open(&saving::store(course.as_deref()), &wanted);
-    }
-    if let Some(student) = &remembered {
-        opened.autosave.notices.push(crate::store::Notice::Message(t!(lesson_student_is, student)));
     }
     let catalogue = catalogue(course.as_deref())?;
     let folder = Some(course_folder(course.as_deref())).filter(|folder| folder.join("incidents").is_dir());
@@ -163,15 +165,15 @@ fn run(request: &Request, args: &IncidentArgs, entry: Option<&Entry>) -> Result<
         Some(recording) => Exercise::reopen(&catalogue, recording, locale)
             .map_err(|error| format!("cannot resume the incident: {error}\nhelp: use --anew to start again"))?,
         None => {
-            let seed = wanted.seed.unwrap_or_else(random_seed);
-            Exercise::start(&catalogue, request, seed, wanted.owner, use_tui.then_some(80), locale)?
+            let seed = wanted.seed().unwrap_or_else(random_seed);
+            Exercise::start(&catalogue, request, seed, wanted.id(), use_tui.then_some(80), locale)?
         }
     };
     let Some(mut saver) = attempts::saver(opened, file) else { return Ok(2) };
     remarks.iter().for_each(|remark| errln!("swarmlab: {remark}"));
     let recording = timeline.recording();
     let Some((status, presenter)) = attempts::run(timeline, presenter, &mut saver, use_tui) else { return Ok(2) };
-    let student = presenter.student();
+    let student = presenter.owner().graded_id().map(str::to_owned);
     let options = options([
         ("seed", student.is_none().then(|| recording.start.seed.0.to_string())),
         ("student", student),

@@ -107,14 +107,14 @@ fn scan_titles(sources: &Sources, locale: Locale) -> impl Iterator<Item = (usize
     })
 }
 
-/// Prints the lessons with the student's progress. At a terminal, also asks which one to open.
-pub fn choose(locale: Locale) -> Result<Option<String>, String> {
+/// Prints the lessons with a student's progress, or with everyone's. At a terminal, also asks which one to open.
+pub fn choose(student: Option<&str>, locale: Locale) -> Result<Option<String>, String> {
     let (display_name, sources) = lesson::shipped();
     let (course, _) = read(&display_name, &sources)?;
     let listing = saving::store(None).list(None);
     saving::report_damage(&listing, locale);
     let recorded = saving::recorded_progress().map_err(|problem| errln!("{}", problem.render(locale)));
-    let progress = listing.progress(recorded.unwrap_or_default());
+    let progress = listing.progress(recorded.unwrap_or_default(), student);
     outln!("{}\n", Notice::List.render(locale));
     let mut listed = Vec::new();
     for (number, entry) in (1..).zip(&course.lessons) {

@@ -68,7 +68,7 @@ pub struct Terminal {
 
 impl Terminal {
     /// Opens the terminal. Returns `None` unless stdin, stdout and stderr are all a terminal that is not dumb.
-    pub fn open() -> Option<Self> {
+    pub fn open(history_name: &str) -> Option<Self> {
         let real = std::io::stdin().is_terminal() && std::io::stdout().is_terminal() && std::io::stderr().is_terminal();
         if !real || crate::command::is_dumb_terminal() {
             return None;
@@ -81,7 +81,7 @@ impl Terminal {
         let editing = Arc::default();
         #[cfg(unix)]
         exit_on_hangup(&editing);
-        let (history, entries) = HistoryFile::open();
+        let (history, entries) = HistoryFile::open(history_name);
         let (completion_source, has_text) = (Arc::default(), Arc::new(AtomicBool::new(false)));
         let hint_visible = Arc::new(AtomicBool::new(false));
         let type_ahead = TypeAhead::default();

@@ -3,13 +3,18 @@
 use super::activity::{Activity, activity};
 use super::trials::StepTrials;
 use super::{Challenges, Grade, Outcome, PartialCredit, score};
+use crate::engine::work;
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::attempt::archived_texts;
 use crate::lesson::incident::Request;
 use crate::lesson::translated::closest;
-use crate::lesson::{Claim, Course, Flow, Phase, Restored, Sources, revision, student};
-use crate::session::Recording;
+use crate::lesson::{
+    Claim, Course, Flow, Guide, Lesson, LessonPresenter, LessonText, Phase, Restored, Rule, Sources, revision, student,
+};
+use crate::session::{Directive, Recording, Session, Timeline};
+use crate::swarm::rules::Rules;
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 
 /// A graded recording.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -136,9 +141,24 @@ fn reason_for_zero(recording: &Recording, flow: &Flow) -> Option<Text> {
         return Some(t!(grade_only_assisted));
     }
     let number = flow.records.iter().position(|record| record.done.is_none())? + 1;
-    Some(match flow.evaluator().and_then(|evaluator| evaluator.broken.as_ref()) {
-        Some((_, _, reason)) => t!(grade_step_failed, number, reason),
-        None => t!(grade_step_open, number),
+    (flow.phase() != Phase::Broken).then(|| t!(grade_step_open, number))
+}
+
+/// Names the earlier model whose rules an attempt ran under.
+fn earlier_rules(session: &Session) -> Option<Text> {
+    let model = session.inputs().iter().rev().find_map(|entry| match Directive::of(&entry.input)? {
+        Directive::Rules(model) => Some(model),
+        _ => None,
+    })?;
+    (Rules::of_model(&model) != Rules::CURRENT).then(|| t!(grade_earlier_rules, model))
+}
+
+/// A remark for each graded prediction whose first answer was wrong.
+fn missed_predictions(flow: &Flow) -> impl Iterator<Item = Text> {
+    let predictions = flow.lesson.steps.iter().flat_map(|step| &step.predictions);
+    predictions.filter(|prediction| !flow.earns_points(prediction)).filter_map(|prediction| {
+        let option = flow.first_answers.get(&prediction.id)?;
+        Some(t!(grade_first_answer_wrong, prediction = prediction.id, option))
     })
 }
 
@@ -191,14 +211,26 @@ impl<'a> Grader<'a> {
         Ok((restored, grade))
     }
 
-    fn trials(&self, restored: &Restored) -> Vec<StepTrials> {
-        let lesson = &restored.flow.lesson;
-        let Some((_, entry)) = self.course.find(&lesson.id) else { return Vec::new() };
+    /// The texts of a lesson's revision. An incident has none.
+    fn texts(&self, lesson: &Lesson) -> Option<Arc<LessonText>> {
+        let (_, entry) = self.course.find(&lesson.id)?;
         let mut texts = archived_texts(entry, self.sources, lesson);
         if texts.is_empty() {
             texts.extend(entry.words.iter().map(|(language, text)| ((*language).into(), text.clone())));
         }
-        StepTrials::all(restored, closest(&texts, self.locale), self.locale)
+        closest(&texts, self.locale).cloned()
+    }
+
+    /// Names the rule that the last step has violated, with the reason that the student saw.
+    fn violation(&self, Restored { session, flow, .. }: &Restored, texts: Option<&Arc<LessonText>>) -> Option<Text> {
+        let (_, index, observed) = flow.evaluator()?.broken.as_ref()?;
+        let presenter =
+            texts.map(|it| LessonPresenter::new(Guide::at_end(flow.clone(), session), it.clone(), self.locale, 1));
+        let shown = presenter.and_then(|it| work::uncounted(|| it.violation(&Timeline::new(session.clone()))));
+        let reason = shown.map_or_else(|| observed.clone(), |(_, reason)| reason);
+        let Rule { condition, holds } = flow.step()?.rules.get(*index)?;
+        let rule = format!("{} {}", if *holds { "always" } else { "never" }, condition.source());
+        Some(t!(grade_step_failed, number = flow.step_index()? + 1, rule, reason))
     }
 
     fn replay(&self, file: &str, recording: &Recording, claim: &Claim) -> Result<Attempt, Outcome> {
@@ -226,7 +258,9 @@ impl<'a> Grader<'a> {
         // Only what the student has written is masked, because a password may equal a student's id. A common one, such as
         // `example`, is the lesson's own.
         let confidential = recording.confidential_values().without_common();
-        let mut trials = self.trials(&restored);
+        let texts = self.texts(&restored.flow.lesson);
+        let is_incident = Request::of(recording).is_some();
+        let mut trials = if is_incident { Vec::new() } else { StepTrials::all(&restored, texts.as_ref(), self.locale) };
         let mut activity = activity(&restored);
         let lines = activity.iter_mut().flat_map(|step| &mut step.lines).map(|line| &mut line.text);
         for text in lines.chain(trials.iter_mut().flat_map(StepTrials::quotations)) {
@@ -235,13 +269,16 @@ impl<'a> Grader<'a> {
         if grade.points == 0 && trials.iter().all(|step| step.passed == Some(step.total)) {
             restored.remarks.extend(reason_for_zero(recording, &restored.flow));
         }
+        restored.remarks.extend(earlier_rules(&restored.session).into_iter().chain(missed_predictions(&restored.flow)));
         let mut remarks = restored.remarks(self.locale);
+        let violation = self.violation(&restored, texts.as_ref());
+        remarks.extend(violation.map(|remark| confidential.mask(&remark.render(self.locale)).into_owned()));
         remarks.extend(trials.iter().filter_map(|step| step.remark(grade.points, self.locale)));
         Ok(Attempt {
             file: file.to_owned(),
             remarks,
             revision: Some(restored.flow.lesson.revision),
-            challenges: Request::of(recording).is_none().then(|| Challenges::of(&restored.flow)),
+            challenges: (!is_incident).then(|| Challenges::of(&restored.flow)),
             author,
             owner,
             activity,

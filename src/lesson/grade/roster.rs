@@ -2,6 +2,7 @@
 
 use super::table::{Document, Encoding, Row};
 use crate::i18n::{Text, t};
+use crate::scenario::workload::totals::is_label_of_total;
 
 /// The headers of columns that identify a student, as [`squeezed`]. The first column with a value names the student.
 const ID_HEADERS: [&str; 21] = [
@@ -298,7 +299,8 @@ impl Student {
             names.iter().filter_map(|name| name.split_once(',')).map(|(last, first)| format!("{first} {last}"));
         names.extend(reversed.collect::<Vec<_>>());
         names.retain(|name| !name.is_empty());
-        if names.iter().any(|name| NOT_STUDENTS.contains(&squeezed(name).as_str())) {
+        let is_total = ids.first().or(names.first()).is_some_and(|label| is_label_of_total(label));
+        if is_total || names.iter().any(|name| NOT_STUDENTS.contains(&squeezed(name).as_str())) {
             return None;
         }
         let id = ids.first().or(names.first())?.clone();

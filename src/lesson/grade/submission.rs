@@ -160,7 +160,7 @@ impl Class<'_> {
         match self.roster?.find_owner(owner) {
             Some(other) if other.id == student.id => None,
             Some(other) => Some(format!("recorded by {}, but handed in by {}", other.id, student.id)),
-            None if !has_ids || student.ids.contains(&normalized(owner)) => None,
+            None if !self.personal || !has_ids || student.ids.contains(&normalized(owner)) => None,
             None => Some(format!(
                 "recorded by {owner}, but handed in by {}; if both are one student, add that id to the roster",
                 student.id
@@ -194,8 +194,7 @@ impl Class<'_> {
             let unnamed = if GENERIC_NAME.is_match(&attempt.file) { "ID" } else { attempt.file.as_str() };
             attempt.grade.outcome = lacks_personal_seed(attempt.submitter.as_deref().unwrap_or(unnamed));
         }
-        if self.personal
-            && let Some((listed, owner)) = listed.zip(owner.as_deref())
+        if let Some((listed, owner)) = listed.zip(owner.as_deref())
             && let Some(reason) = self.reason_to_refuse(listed, owner, has_ids)
         {
             attempt.refuse(reason);

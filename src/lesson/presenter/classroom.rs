@@ -2,6 +2,7 @@
 
 use super::LessonPresenter;
 use crate::i18n::t;
+use crate::lesson::Owner;
 use crate::lesson::rehearsal::Player;
 use crate::lesson::suggestions::Suggestions;
 use crate::lesson::way::{Outlook, Way};
@@ -33,7 +34,7 @@ impl LessonPresenter {
 
     /// Whether marks are of no interest. A student can present their own attempt, and must then still be warned.
     pub(crate) fn is_demonstration(&self) -> bool {
-        self.classroom.is_presenting && self.student().is_none()
+        self.classroom.is_presenting && self.owner() == Owner::Anonymous
     }
 
     /// Answers the current prediction with a classroom's vote and returns the next text.
@@ -78,7 +79,7 @@ impl LessonPresenter {
     /// expected one is recorded as a guess. It is not shown as anyone's prediction. An attempt with a student id may
     /// be graded, so it is asked the question again.
     pub(crate) fn skip_question(&mut self, timeline: &mut Timeline) -> String {
-        if self.student().is_none()
+        if self.owner() == Owner::Anonymous
             && let Some((question, expected)) = self.open_question()
         {
             self.answer = None;

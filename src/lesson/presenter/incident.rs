@@ -6,6 +6,7 @@ mod panel;
 use super::{IDLE_ADVANCE, InputResult, LessonPresenter};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text, t};
+use crate::lesson::Owner;
 use crate::lesson::incident::{GRACE, HINT_COST, Phrase, REFUSAL_COST, Score, Tracker, Unmet};
 use crate::lesson::input::{command_alias, other_layout};
 use crate::lesson::{Claim, Guide, LessonText, grade};
@@ -114,8 +115,10 @@ impl LessonPresenter {
     pub(crate) fn mark_retake(&mut self, timeline: &mut Timeline, stored: impl FnOnce() -> Vec<String>) -> bool {
         let Some(mut dialogue) = self.incident.take() else { return false };
         let incident = dialogue.tracker.incident.clone();
+        let owner = self.owner();
         let is_same = |recording: &Recording| {
             recording.start.seed.0 == incident.seed
+                && !Owner::of(recording).is_classmate_of(&owner)
                 && Claim::of(recording)
                     .is_some_and(|(_, it)| it.id == incident.lesson.id && it.revision == incident.lesson.revision)
         };

@@ -221,7 +221,8 @@ impl LessonPresenter {
             text: spans(text.options.get(&prediction.options[option].id).map_or("", |option| &option.text)),
             chosen: self.answer == Some(option),
         });
-        let mut blocks = self.prose(&text.ask);
+        let mut blocks = Vec::from_iter(self.grading_notice().map(|notice| Block::Remark(spans(&self.text(notice)))));
+        blocks.extend(self.prose(&text.ask));
         blocks.push(Block::Options(choices.collect()));
         blocks.extend(self.answer.map(|_| Block::Confidence));
         blocks

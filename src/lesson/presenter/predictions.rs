@@ -4,7 +4,7 @@ use super::{LessonPresenter, letter};
 use crate::i18n::{Text, t};
 use crate::lesson::grade::personal_seed;
 use crate::lesson::input::option_index;
-use crate::lesson::{OptionText, Phase, Prediction, PredictionText};
+use crate::lesson::{OptionText, Owner, Phase, Prediction, PredictionText};
 use crate::session::Timeline;
 
 impl LessonPresenter {
@@ -22,7 +22,7 @@ impl LessonPresenter {
     /// that order, so it finds each option under the letter of its position in `lesson.toml`.
     pub(crate) fn choices(&self, prediction: &Prediction) -> Vec<(char, usize)> {
         let mut order: Vec<usize> = (0..prediction.options.len()).collect();
-        if let Some(student) = self.guide.student() {
+        if let Owner::Practising(student) | Owner::Graded(student) = self.owner() {
             let question = format!("{student} {} {}", prediction.id, self.guide.flow.lesson.id);
             order.sort_by_key(|index| personal_seed(&prediction.options[*index].id, &question));
         }
@@ -97,7 +97,15 @@ impl LessonPresenter {
     pub(super) fn question(&self, index: usize) -> String {
         let question =
             self.prediction(index).map(|(prediction, prediction_text)| self.options(prediction, prediction_text));
-        question.unwrap_or_default() + &self.plain_footer(t!(lesson_choose))
+        let notice = self.grading_notice().map(|notice| format!("{}\n", self.message(notice)));
+        notice.unwrap_or_default() + &question.unwrap_or_default() + &self.plain_footer(t!(lesson_choose))
+    }
+
+    /// Says that the open prediction is graded, if it is.
+    pub(super) fn grading_notice(&self) -> Option<Text> {
+        let prediction = self.guide.flow.open_prediction().filter(|prediction| prediction.is_graded)?;
+        let is_answered = self.guide.flow.first_answers.contains_key(&prediction.id);
+        Some(if is_answered { t!(lesson_prediction_answered) } else { t!(lesson_prediction_graded) })
     }
 
     fn options(&self, prediction: &Prediction, prediction_text: &PredictionText) -> String {

@@ -1,6 +1,7 @@
 //! Shows how a step ended, and the help on the way there: hints and the solution.
 
 use super::{LessonPresenter, outcomes};
+use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::lesson::keep::Keep;
 use crate::lesson::options::Guidance;
@@ -140,16 +141,23 @@ impl LessonPresenter {
     /// Says that the attempt failed, and names what was lost or the rule that was violated.
     pub(super) fn violation_text(&self, timeline: &Timeline) -> String {
         let mut text = format!("{}\n", self.message(self.failure_heading(timeline)));
-        let Some(evaluator) = self.guide.flow.evaluator() else { return text };
-        let Some((at, rule, observed)) = &evaluator.broken else { return text };
+        if let Some((at, reason)) = self.violation(timeline) {
+            text += &self.item("  ", &format!("{}: {reason}", at.in_whole_seconds()));
+        }
+        text
+    }
+
+    /// When the current step failed, and why.
+    pub(in crate::lesson) fn violation(&self, timeline: &Timeline) -> Option<(Time, String)> {
+        let evaluator = self.guide.flow.evaluator()?;
+        let (at, rule, observed) = evaluator.broken.as_ref()?;
         let mut reasons: Vec<String> = evaluator.losses().iter().map(|loss| loss.render(self.locale)).collect();
         if reasons.is_empty() {
             let message = self.step().and_then(|step| step.broken.get(*rule).or(step.broken.first()));
             let message = message.map(|message| self.guide.result_text(timeline, message));
             reasons.push(message.filter(|message| !message.is_empty()).unwrap_or_else(|| observed.clone()));
         }
-        text += &self.item("  ", &format!("{}: {}", at.in_whole_seconds(), reasons.join(" ")));
-        text
+        Some((*at, reasons.join(" ")))
     }
 
     /// The explanation of a completed step, with the values that it had on completion. If a prediction came out otherwise

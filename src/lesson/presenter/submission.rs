@@ -2,8 +2,8 @@
 
 use super::{LessonPresenter, Next};
 use crate::i18n::{Text, t};
-use crate::lesson::Points;
 use crate::lesson::grade::{self, Challenges, PartialCredit, Score};
+use crate::lesson::{Owner, Points};
 
 impl LessonPresenter {
     /// What `swarmlab grade` would give a recording of the present. `points` are the course's, which an incident ignores.
@@ -15,9 +15,8 @@ impl LessonPresenter {
         }
     }
 
-    /// The id of the student, if the attempt was started with one.
-    pub(crate) fn student(&self) -> Option<String> {
-        self.guide.student()
+    pub(crate) fn owner(&self) -> Owner {
+        self.guide.owner()
     }
 
     /// Sets what the last screen says about handing in. Returns whether that screen has to be shown again.

@@ -13,11 +13,15 @@ fn is_one_of(labels: &[&str], cell: &str) -> bool {
     labels.iter().any(|label| label.eq_ignore_ascii_case(cell))
 }
 
+pub(crate) fn is_label_of_total(cell: &str) -> bool {
+    is_one_of(&LABELS, cell)
+}
+
 /// The line of the first row that is labelled as a total, or else of a last row that holds the sums of the others.
 pub(super) fn find(sheet: &Sheet, is_skipped: &dyn Fn(usize) -> bool) -> Option<usize> {
     let mut last = None;
     for row in sheet.rows().filter(|row| !is_skipped(row.line)) {
-        if row.cells().any(|cell| is_one_of(&LABELS, cell)) {
+        if row.cells().any(is_label_of_total) {
             return Some(row.line);
         }
         last = Some(row);

@@ -113,9 +113,9 @@ pub struct HistoryFile {
 }
 
 impl HistoryFile {
-    /// Opens the user's history file and returns it with its entries, oldest first.
-    pub fn open() -> (Self, Vec<String>) {
-        let path = data_folder().ok().map(|folder| folder.join("history"));
+    /// Opens the history file with this name in the data folder, and returns it with its entries, oldest first.
+    pub fn open(name: &str) -> (Self, Vec<String>) {
+        let path = data_folder().ok().map(|folder| folder.join(name));
         let file = Self { path };
         let entries = file.read();
         (file, entries)

@@ -45,6 +45,11 @@ pub(crate) enum Directive {
         option: String,
         confidence: u8,
     },
+    /// The student has answered a graded prediction so in a discarded history, or in another attempt.
+    FirstAnswer {
+        prediction: String,
+        option: String,
+    },
     /// The next line is the fault of the step with this id.
     Release(String),
     /// A hint was opened. In an incident, it is about the cause with this index.
@@ -116,6 +121,9 @@ impl Directive {
                 option: option.into(),
                 confidence: confidence.parse().ok()?,
             },
+            ["first-answer", prediction, option] => {
+                Self::FirstAnswer { prediction: prediction.into(), option: option.into() }
+            }
             ["release", ref step @ ..] => Self::Release(step.join(" ")),
             ["hint", ref cause @ ..] => Self::Hint(cause.join(" ").parse().ok()),
             ["solution", ..] => Self::Solution,
@@ -155,6 +163,7 @@ impl fmt::Display for Directive {
             Self::Student(id) => write!(f, " student {}", encode(id)),
             Self::Next(step) => write!(f, " next {step}"),
             Self::Answer { prediction, option, confidence } => write!(f, " answer {prediction} {option} {confidence}"),
+            Self::FirstAnswer { prediction, option } => write!(f, " first-answer {prediction} {option}"),
             Self::Release(step) => write!(f, " release {step}"),
             Self::Hint(None) => f.write_str(" hint"),
             Self::Hint(Some(cause)) => write!(f, " hint {cause}"),
@@ -289,6 +298,7 @@ mod tests {
             "student s%20%1",
             "next end",
             "answer who m2 3",
+            "first-answer who m2",
             "release kill",
             "hint",
             "hint 1",

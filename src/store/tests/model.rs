@@ -127,7 +127,7 @@ impl Model {
         let (damaged, entries): (Vec<_>, Vec<_>) =
             self.entries(lesson).into_iter().partition(|entry| self.damaged.contains(&entry.text));
         let plain = Wanted { lesson, ..Wanted::default() };
-        let recorded = Wanted { seed: Some(seed(lesson)), owner: Some("s1"), file: Some(file), ..plain };
+        let recorded = Wanted { student: Some("s1"), file: Some(file), ..plain };
         let entry = self.pick(entries.len().max(1));
         let route = ["--record", "--record --anew", "the menu", "--student", "--attempt", "play"][self.pick(6)];
         let mut opened = match (route, Recording::parse(&self.disk.text(file))) {

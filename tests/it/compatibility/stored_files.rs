@@ -44,7 +44,12 @@ fn assert_compatible(old: &Value, new: &Value, key: &str, is_stable: &dyn Fn(&st
         Value::Array(items) if key == "remarks" => {
             // Another model may replay a recording by time, and says so (docs/compatibility.md, "Model versions").
             // So does an incident of an earlier revision (the same page, "Lesson revisions").
-            let notices = [&format!("replayed with model {MODEL}"), "replayed by time", "an earlier set of causes"];
+            let notices = [
+                &format!("replayed with model {MODEL}"),
+                "replayed by time",
+                "earlier rules",
+                "an earlier set of causes",
+            ];
             let is_notice = |remark: &Value| notices.iter().any(|notice| remark.to_string().contains(notice));
             let others = new.as_array().unwrap().iter().filter(|remark| !is_notice(remark));
             assert_eq!(others.count(), items.iter().filter(|remark| !is_notice(remark)).count(), "{new}");

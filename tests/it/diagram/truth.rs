@@ -86,7 +86,7 @@ run = "docker node ls"
         assert!(reply["Err"].is_null(), "{reply}");
         reply["Ok"].clone()
     };
-    call(json!({ "open": { "target": { "source": source, "at": "50s", "finding": "db lost data" }, "history": [] } }));
+    call(json!({ "open": { "target": { "source": source, "at": "50s", "finding": "db lost data" } } }));
     assert!(call(json!({ "input": { "resize": [80, 24] } }))["screen"].to_string().contains("db lost data"));
     assert_eq!(call(json!({ "input": { "graphical": true } }))["panes"]["picture"]["finding"], "db lost data");
     call(json!({ "input": { "picture": "present" } }));

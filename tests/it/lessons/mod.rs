@@ -22,6 +22,7 @@ mod russian;
 mod setbacks;
 mod spoilers;
 mod straying;
+mod students;
 mod trials;
 mod unaided;
 mod verdicts;

@@ -29,7 +29,7 @@ impl Ui {
             .collect();
         let mut ui = Self(Browser::new(files, || 0.0, |_, _, _| {}));
         ui.request(json!({ "locale": locale }));
-        ui.request(json!({ "open": { "target": { "source": source }, "history": [] } }));
+        ui.request(json!({ "open": { "target": { "source": source } } }));
         ui.input(json!({ "resize": [size.0, size.1] }));
         ui
     }

@@ -63,6 +63,7 @@ editor_close = Close the editor
 editor_ask = Save the changes to { $path }?
 editor_leave = The editor has unsaved changes. Leave and discard them?
 download_attempt = Download the file to hand in
+download_practice = Download the practice attempt
 editor_discard = Discard
 editor_passed = No Compose errors found
 editor_error_at = Line { $line }: { $message }

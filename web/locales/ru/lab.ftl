@@ -63,6 +63,7 @@ editor_close = Закрыть редактор
 editor_ask = Сохранить изменения в { $path }?
 editor_leave = В редакторе есть несохранённые изменения. Уйти и отбросить их?
 download_attempt = Скачать файл для сдачи
+download_practice = Скачать тренировочную попытку
 editor_discard = Не сохранять
 editor_passed = Ошибок Compose не найдено
 editor_error_at = Строка { $line }: { $message }

@@ -7,7 +7,8 @@ import { formatLink, randomSeed } from "../link";
 import { manualPage } from "../manual";
 import { t } from "../messages";
 import { PRESENTATIONS } from "../present/presentations";
-import { progressIn, student, unfinishedIn } from "../storage";
+import { progressIn, unfinishedIn } from "../storage";
+import { student } from "../student";
 import { Button } from "../ui/Button";
 import { Icon, type IconName } from "../ui/Icon";
 import { Caption } from "./Caption";
@@ -31,11 +32,11 @@ export function Home({ app }: { app: App }) {
     addEventListener("storage", reload);
     return () => removeEventListener("storage", reload);
   }, [app]);
-  const progress = progressIn(app.savedWork.value.rows);
+  const progress = progressIn(app.savedWork.value.rows, student());
   const first = (state: string) => catalogue?.lessons.find(({ id }) => progress(id) === state)?.id;
   return (
     <main id="home">
-      <Hero unfinished={unfinishedIn(app.savedWork.value.rows)} />
+      <Hero unfinished={unfinishedIn(app.savedWork.value.rows, student())} />
       <nav class="cards">
         <Card name="course" icon="course" href={formatLink({ lesson: first("started") ?? first("new") ?? "1" })} />
         <Card name="incident" icon="alert" href="#lesson=incident-1" />
@@ -46,7 +47,7 @@ export function Home({ app }: { app: App }) {
       </nav>
       <SavedLabs app={app} />
       {catalogue && <Course app={app} catalogue={catalogue} />}
-      <Incidents />
+      <Incidents progress={progress} />
       <Presentations />
       <Project />
       <details>
@@ -85,7 +86,7 @@ const Card = ({ name, icon, href }: { name: string; icon: IconName; href: string
 );
 
 function Course({ app, catalogue: { lessons, custom } }: { app: App; catalogue: Catalogue }) {
-  const progress = progressIn(app.savedWork.value.rows);
+  const progress = progressIn(app.savedWork.value.rows, student());
   const done = lessons.filter(({ id }) => ["assisted", "done"].includes(progress(id))).length;
   return (
     <section id="course">
@@ -113,17 +114,19 @@ function Course({ app, catalogue: { lessons, custom } }: { app: App; catalogue: 
   );
 }
 
-const Incidents = () => (
+const Incidents = ({ progress }: { progress(lesson: string): string }) => (
   <section>
     <h2>{t("incidents")}</h2>
     <ul id="incidents" class="tiles">
       {[1, 2, 3].map((level) => {
         const lesson = `incident-${level}`;
+        const state = progress(lesson);
+        const note = state === "new" ? t("incident_about", { level }) : t(`lesson_${state}`);
         return (
           <li key={lesson}>
             <a href={formatLink({ lesson })}>
-              <span class="tile-badge">{level}</span>
-              <Caption title={t("incident_level", { level })} note={t("incident_about", { level })} />
+              <span class={`tile-badge ${state}`}>{level}</span>
+              <Caption title={t("incident_level", { level })} note={note} />
             </a>
             {/* A student's id always gives the same incident. */}
             {student() && (

@@ -1,4 +1,5 @@
-// The saved labs on the start page: one row for a lab or an attempt, and one for each damaged entry.
+// The saved labs on the start page: one row for a lab or an attempt, and one for each damaged entry. The attempts of
+// other students are folded away under their ids.
 
 import type { App } from "../app";
 import type { SavedRow } from "../generated";
@@ -6,6 +7,7 @@ import { formatLink } from "../link";
 import { language, t } from "../messages";
 import { mayBeEvicted } from "../persistence";
 import { deleteLab, isStored, labText, type SavedLab, savedLab, unreadableLabs } from "../storage";
+import { student } from "../student";
 import { downloadChecked } from "../transfer";
 import { Button } from "../ui/Button";
 import { Caption } from "./Caption";
@@ -14,6 +16,9 @@ export function SavedLabs({ app }: { app: App }) {
   const { rows, damaged } = app.savedWork.value;
   const damagedIds = [...new Set([...damaged, ...unreadableLabs()])];
   if (!rows.length && !damagedIds.length) return null;
+  const isOwn = (row: SavedRow): boolean => row.student === student() || !savedLab(row.best)?.lesson;
+  const others = rows.filter((row) => !isOwn(row));
+  const ids = [...new Set(others.map((row) => row.student))].sort();
   return (
     <section>
       <h2>{t("saved_labs")}</h2>
@@ -22,10 +27,22 @@ export function SavedLabs({ app }: { app: App }) {
         {damagedIds.map((id) => (
           <Damaged key={id} app={app} id={id} />
         ))}
-        {rows.map((row) => (
+        {rows.filter(isOwn).map((row) => (
           <Row key={row.best} app={app} row={row} />
         ))}
       </ul>
+      {ids.map((id) => (
+        <details key={id} class="other-student">
+          <summary>{id ? t("saved_of_student", { id }) : t("saved_without_id")}</summary>
+          <ul class="tiles">
+            {others
+              .filter((row) => row.student === id)
+              .map((row) => (
+                <Row key={row.best} app={app} row={row} />
+              ))}
+          </ul>
+        </details>
+      ))}
     </section>
   );
 }
@@ -37,21 +54,23 @@ function Row({ app, row }: { app: App; row: SavedRow }) {
   if (!best) return null;
   const others = versions.filter((version) => version !== best);
   const { title } = best;
+  const whose = row.student ? `${t("delete_of_student", { id: row.student })} ` : "";
   const question = t(others.length ? "delete_versions_confirm" : "delete_confirm", { title, count: versions.length });
+  const practice = row.isPractice ? ` · ${t("student_practising", { id: row.student })}` : "";
   return (
     <li>
       <a href={formatLink({ lab: best.id })}>
-        <Caption title={title} note={describe(best)} />
+        <Caption title={title} note={describe(best) + practice} />
       </a>
       <Button class="quiet" label={t("download")} onClick={() => app.run(() => app.downloadSaved(best))} />
-      <Delete app={app} ids={row.versions} question={question} />
+      <Delete app={app} ids={row.versions} question={whose + question} />
       {others.length > 0 && (
         <details>
           <summary>{t("saved_versions", { count: others.length })}</summary>
           {others.map((version) => (
             <div key={version.id}>
               <a href={formatLink({ lab: version.id })}>{describe(version, "medium")}</a>
-              <Delete app={app} ids={[version.id]} question={t("delete_version_confirm", { title })} />
+              <Delete app={app} ids={[version.id]} question={whose + t("delete_version_confirm", { title })} />
             </div>
           ))}
         </details>

@@ -56,7 +56,7 @@ export function Lesson({ lab }: { lab: Lab }) {
 
   const [done, total] = view.progress;
   // A browser may delete its storage, so graded work must leave it before the student goes on.
-  const needsHandIn = view.phase === "over" && Boolean(lab.lesson?.student);
+  const needsHandIn = view.phase === "over" && Boolean(lab.lesson?.isGraded);
   return (
     <section class="lesson" aria-labelledby="lesson-title" data-phase={view.phase}>
       <div class="lesson-head">
@@ -76,7 +76,7 @@ export function Lesson({ lab }: { lab: Lab }) {
           <Button
             class={needsHandIn ? "primary" : ""}
             icon="download"
-            label={t("download_attempt")}
+            label={t(lab.lesson?.student && !lab.lesson.isGraded ? "download_practice" : "download_attempt")}
             onClick={() => lab.download().catch(report)}
           />
         )}

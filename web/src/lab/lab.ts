@@ -6,6 +6,7 @@ import type {
   EditorView,
   Frame,
   Input,
+  OpenedLab,
   OpenedLesson,
   OutputLine,
   Panel,
@@ -68,6 +69,8 @@ const sendableDraft = (prompt?: PromptView): string | undefined =>
 /** Kept in `history.state`, so that each tab reloads its own lab while the address stays a link that others can open. */
 export interface TabState extends Position {
   lab?: string;
+  /** Whose attempt it is, even before it has been saved. */
+  student?: string;
   /** The lines of the compared policies. A lab in which nothing else has changed is not saved for them. */
   compared?: string[];
 }
@@ -83,6 +86,11 @@ export interface Origin {
 }
 
 export class Lab {
+  readonly lesson: OpenedLesson | null;
+  /** The id of the saved lab, once there is one. */
+  id: string | undefined;
+  private readonly historyKey: string;
+
   readonly mode = signal<Mode>("diagram");
   readonly presenting = signal(false);
   /** "busy" while the simulator has unanswered input. */
@@ -132,11 +140,13 @@ export class Lab {
   constructor(
     readonly simulator: Simulator,
     readonly origin: Origin,
-    readonly lesson: OpenedLesson | null,
-    /** The id of the saved lab, once there is one. */
-    public id: string | undefined,
+    opened: OpenedLab,
     private readonly onQuit: (notRun: string[], nextLesson?: string | null) => void,
-  ) {}
+  ) {
+    this.lesson = opened.lesson;
+    this.id = opened.saved ?? undefined;
+    this.historyKey = opened.history;
+  }
 
   /** For event handlers: sends input, and reports a failure to the user. */
   readonly send = (input: Input) => void this.apply(input).catch(report);
@@ -168,7 +178,7 @@ export class Lab {
     this.origin.title = update.title ?? this.origin.title;
     this.hasUnsavedText = update.unsavedText;
     if (update.history.length || isOneOf(input, OTHER_WORK)) this.hasOwnWork = true;
-    if (update.history.length) addToHistory(update.history);
+    if (update.history.length) addToHistory(this.historyKey, update.history);
     if (update.history.length || update.saved.isWork) UPLOAD_NOTICES.forEach(dismiss);
     for (const [name, text] of update.downloads) downloadChecked(this.simulator, name, text);
     const stored = this.store(update.saved);
@@ -213,7 +223,8 @@ export class Lab {
       this.snapshot(),
       this.simulator.call("handIn", { items: storeItems(), name }),
     ]);
-    const run = () => downloadRecording(this.simulator, recording, this.lesson?.id, this.lesson?.student);
+    const student = this.lesson?.isGraded ? this.lesson.student : undefined;
+    const run = () => downloadRecording(this.simulator, recording, this.lesson?.id, student);
     if (!submission) return run();
     downloadSubmission(
       this.simulator,
@@ -249,7 +260,7 @@ export class Lab {
   /** Makes a reload of this tab return to this lab. */
   private remember({ at, view }: Position) {
     const compared = this.picture.value?.comparison?.sides.map((side) => side.line);
-    this.tab = { lab: this.id, at, view, compared };
+    this.tab = { lab: this.id, student: this.lesson?.student, at, view, compared };
     // Browsers limit how often the state may be replaced.
     if (this.active && JSON.stringify(this.tab) !== JSON.stringify(history.state)) history.replaceState(this.tab, "");
   }

@@ -2,10 +2,10 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { StudentQuestion } from "../app";
 import { t } from "../messages";
 import { report } from "../notices";
 import type { SharedLink } from "../share";
-import { student } from "../storage";
 import { copy } from "../transfer";
 import { Button } from "./Button";
 
@@ -35,19 +35,22 @@ export const Submit = ({ value, primary }: { value: string; primary?: boolean })
   </button>
 );
 
-export function StudentDialog({ onClose }: { onClose(id?: string): void }) {
+export function StudentDialog({ suggested, answer }: StudentQuestion) {
   const field = useRef<HTMLInputElement>(null);
   const answers: Record<string, () => string | undefined> = {
     continue: () => field.current?.value.trim(),
     student_skip: () => "",
   };
+  // Typing replaces the suggestion.
+  useLayoutEffect(() => field.current?.select(), []);
+  const title = suggested ? t("student_continue", { id: suggested }) : t("student_id");
   return (
-    <Dialog title={t("student_id")} onClose={(answer) => onClose(answers[answer]?.())}>
-      <p>{t("student_about")}</p>
+    <Dialog title={title} onClose={(button) => answer(answers[button]?.())}>
+      <p>{t(suggested ? "student_continue_about" : "student_about")}</p>
       <input
         ref={field}
         aria-label={t("student_id")}
-        defaultValue={student()}
+        defaultValue={suggested}
         maxLength={64}
         autocomplete="off"
         autocapitalize="off"

@@ -18,7 +18,7 @@ const MAX_DETAIL_LENGTH = 4000;
 
 export function Shell({ app }: { app: App }) {
   const [page, lab] = [app.page.value, app.lab];
-  const [onStudent, shared] = [app.onStudent.value, app.shared.value];
+  const [question, shared] = [app.studentQuestion.value, app.shared.value];
   const pick = ({ currentTarget: picker }: { currentTarget: HTMLInputElement }) => {
     if (!picker.files) return;
     const files = chosen(picker.files);
@@ -42,7 +42,7 @@ export function Shell({ app }: { app: App }) {
       <DropZone app={app} />
       <input id="files" type="file" multiple hidden onChange={pick} />
       <input id="folder" type="file" {...{ webkitdirectory: true }} hidden onChange={pick} />
-      {onStudent && <StudentDialog onClose={onStudent} />}
+      {question && <StudentDialog {...question} />}
       {shared && <ShareDialog link={shared} onClose={() => (app.shared.value = undefined)} />}
     </div>
   );

@@ -4,6 +4,7 @@ import { useComputed } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
 import type { App } from "../app";
 import { FIRST_COMPARISON } from "../compare/Comparison";
+import type { OpenedLesson } from "../generated";
 import logo from "../icon.svg";
 import { manualPage } from "../manual";
 import { LANGUAGES, language, t } from "../messages";
@@ -91,7 +92,7 @@ export function Toolbar({ app }: { app: App }) {
             <Button
               class="quiet student"
               icon="student"
-              label={lab.lesson.student ?? t("student_none")}
+              label={studentLabel(lab.lesson)}
               onClick={() => app.run(() => app.identify())}
             />
             <Button
@@ -138,4 +139,9 @@ export function Toolbar({ app }: { app: App }) {
       </div>
     </header>
   );
+}
+
+function studentLabel({ student, isGraded }: OpenedLesson): string {
+  if (!student) return t("student_none");
+  return isGraded ? student : t("student_practising", { id: student });
 }

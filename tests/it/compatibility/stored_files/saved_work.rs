@@ -121,7 +121,7 @@ fn the_browser_labs_of_every_release_open_and_continue() {
                 }
             };
             let storage = json!({ "items": items, "random": "new", "title": "" });
-            let opened = call(json!({ "open": { "target": { "source": source }, "history": [], "storage": storage } }));
+            let opened = call(json!({ "open": { "target": { "source": source }, "storage": storage } }));
             assert_eq!(opened["saved"], old["id"]);
             let writes = call(json!({ "input": { "run": "docker node ls" } }))["saved"]["writes"].clone();
             let new: Value = serde_json::from_str(writes[0][2].as_str().unwrap()).unwrap();
