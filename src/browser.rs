@@ -72,7 +72,7 @@ impl Browser {
                 lessons: self.courses.list(self.locale),
                 scenarios: list_scenarios(&self.embedded),
             }),
-            Request::Open { target, storage: Storage { items, random, title } } => {
+            Request::Open { target, storage: Storage { items, random, title, student } } => {
                 let storage = Rc::new(LocalStorage::new(items, random, self.now));
                 let store = self.store(storage.clone());
                 let opener = Opener {
@@ -80,6 +80,7 @@ impl Browser {
                     courses: &self.courses,
                     store,
                     storage: &storage,
+                    student: &student,
                     locale: self.locale,
                 };
                 let is_policy_lab = matches!(target.source, Source::Policies);
@@ -93,7 +94,7 @@ impl Browser {
                 let saved = autosave.entry_name().map(str::to_owned);
                 let lesson =
                     lab.lesson().map(|presenter| self.describe(presenter, lab.timeline().recording().start.seed.0));
-                let history = autosave.history_name();
+                let history = autosave.history_name(&student);
                 let needs_terminal = lab.needs_terminal() && !is_comparison;
                 self.running = Some(Running::new(lab, autosave, storage, self.now));
                 Reply::Open(OpenedLab { lesson, warnings, needs_terminal, saved, history })

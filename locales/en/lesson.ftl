@@ -138,6 +138,7 @@ lesson_retake = You saw the answer to this challenge in another attempt, so it d
 lesson_grade_retake = Retake: the answer to a challenge had been shown in another attempt, and its mark was kept.
 lesson_prediction_graded = Graded question: only a right first answer earns its points.
 lesson_prediction_answered = You have answered this graded question before, and your first answer counts.
+lesson_first_answers_wrong = Graded questions with a wrong first answer: { $count }.
 lesson_challenge_presented = Challenge: Page Down leads to the solution.
 recover_reverted = Reverted files: { $files }. To get them back, type `recover` before you leave the lesson.
 recover_done = Recovered files: { $files }.

@@ -31,13 +31,14 @@ pub struct Opener<'a> {
     pub courses: &'a Courses,
     pub store: Store,
     pub storage: &'a LocalStorage,
+    pub student: &'a str,
     pub locale: Locale,
 }
 
 impl Opener<'_> {
     /// Returns the lab, its autosave, and warnings for the user.
     pub fn lab(&self, target: Target) -> Result<(Lab, Autosave, Vec<Problem>), Problem> {
-        let Self { embedded, courses, store, storage, locale } = self;
+        let Self { embedded, courses, store, storage, student, locale } = self;
         let Target { source, seed, at, view, finding } = target;
         let mut at = at.map(|at| Duration::parse(&at)).transpose().map_err(|error| Problem::new("bad_time", error))?;
         let policies = matches!(source, Source::Policies);
@@ -79,7 +80,7 @@ impl Opener<'_> {
             }
             timeline.seek(Time::ZERO + at).map_err(|error| Problem::new("bad_recording", error.render(*locale)))?;
         }
-        let history = storage.history(&autosave.history_name());
+        let history = storage.history(&autosave.history_name(student));
         let mut lab = Lab::new(timeline, Config { words: Messages::for_locale(*locale), ..Config::default() }, history);
         if let Some(teller) = teller {
             lab.watch(teller);

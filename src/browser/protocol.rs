@@ -60,6 +60,9 @@ pub struct Storage {
     pub random: String,
     /// The title of a new lab that has no lesson.
     pub title: String,
+    /// The id that has been confirmed in this tab, whose command history a lab without a lesson uses. Empty for none.
+    #[serde(default)]
+    pub student: String,
 }
 
 #[derive(Deserialize)]

@@ -60,7 +60,8 @@ pub fn grade(args: &GradeArgs) -> u8 {
     if let Some(folder) = &args.report {
         written &= write_pages(folder, &class::pages(&course, &attempts, locale(args)), &inputs);
     }
-    warnings.extend(attempts.iter().filter_map(|attempt| attempt.id_warning(roster.as_ref()?)));
+    let uses_ids = attempts.iter().any(|attempt| attempt.owner.is_some());
+    warnings.extend(attempts.iter().filter_map(|attempt| attempt.id_warning(roster.as_ref()?, uses_ids)));
     warnings.iter().for_each(|warning| errln!("{}", warning.render(locale(args))));
     if let Some((path, column)) = args.gradebook.as_ref().zip(column) {
         written &= output::announce(path, write_gradebook(args, path, &column, &course, &attempts));

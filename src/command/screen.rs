@@ -73,7 +73,7 @@ pub fn run(
     notes: Option<&Path>,
     prepare: impl FnOnce(&mut Lab),
 ) -> (u8, Lab) {
-    let (history, typed) = HistoryFile::open(&saver.autosave.history_name());
+    let (history, typed) = HistoryFile::open(&saver.autosave.history_name(""));
     let mut lab = Lab::new(timeline, config, typed);
     lab.read_scores_with(read_score);
     prepare(&mut lab);

@@ -125,7 +125,7 @@ struct ShellFrontend<'a> {
 impl<'a> ShellFrontend<'a> {
     /// Continues at the prompt where the user left off.
     fn new(mut timeline: Timeline, interactive: bool, saver: &'a mut Saver) -> Self {
-        let tty = if interactive { Terminal::open(&saver.autosave.history_name()) } else { None };
+        let tty = if interactive { Terminal::open(&saver.autosave.history_name("")) } else { None };
         let terminal = timeline.resume_prompt(tty.as_ref().and_then(Terminal::width));
         Self { interactive, hints: interactive, status: Some(0), ..Self::with_terminal(timeline, terminal, tty, saver) }
     }

@@ -43,6 +43,19 @@ pub struct Answer {
     pub sure: u8,
 }
 
+/// The answer that counts for a graded prediction. It may come from another revision, so it holds the option's id.
+#[derive(Clone, Debug)]
+pub(super) struct FirstAnswer {
+    pub option: String,
+    pub confidence: u8,
+}
+
+impl FirstAnswer {
+    pub(super) fn into_note(self, prediction: &str) -> Directive {
+        Directive::FirstAnswer { prediction: prediction.to_owned(), option: self.option, confidence: self.confidence }
+    }
+}
+
 /// The student's results for one step.
 #[derive(Clone, Debug, Default)]
 pub struct StepRecord {
@@ -97,8 +110,8 @@ pub struct Flow {
     pub foul: Option<String>,
     /// The indices of the challenges whose answer a hint or `why` has shown, or may have.
     pub(super) answers_shown: BTreeSet<usize>,
-    /// The option that the student first chose for each graded prediction, by their ids.
-    pub(super) first_answers: BTreeMap<String, String>,
+    /// By the id of the graded prediction.
+    pub(super) first_answers: BTreeMap<String, FirstAnswer>,
     /// A challenge has the mark that it got in another attempt.
     pub(super) is_retake: bool,
     /// The [work] that checks and their trials have taken.
@@ -257,7 +270,8 @@ impl Flow {
 
     /// Whether an answered prediction earns its points.
     pub(super) fn earns_points(&self, prediction: &Prediction) -> bool {
-        !prediction.is_graded || self.first_answers.get(&prediction.id).is_some_and(|first| prediction.is_key(first))
+        !prediction.is_graded
+            || self.first_answers.get(&prediction.id).is_some_and(|first| prediction.is_key(&first.option))
     }
 
     /// The results of the current step.
@@ -345,7 +359,10 @@ impl Flow {
             self.phase = Phase::Broken;
         } else if evaluator.done.is_some() {
             record.done = evaluator.done;
-            let commands = session.done_since(evaluator.start().done()).iter();
+            let completed = session.done_since(evaluator.start().done()).iter().map(Arc::as_ref);
+            let started = evaluator.start().world().now();
+            let running = session.running_commands().filter(|command| command.started() >= started);
+            let commands = completed.chain(running.filter(|_| session.world().env.rules.running_commands_count));
             let docker_commands =
                 commands.filter(|command| command.terminal != self.lesson_terminal && command.words[0] == "docker");
             record.commands = docker_commands.count();
@@ -402,8 +419,8 @@ impl Flow {
             (Directive::Answer { prediction, option, confidence }, Phase::Asks(index)) => {
                 self.answer(index, &prediction, &option, confidence, session);
             }
-            (Directive::FirstAnswer { prediction, option }, _) => {
-                self.first_answers.entry(prediction).or_insert(option);
+            (Directive::FirstAnswer { prediction, option, confidence }, _) => {
+                self.first_answers.entry(prediction).or_insert(FirstAnswer { option, confidence });
             }
             (Directive::Release(_), Phase::Ready) => {
                 self.find_early_losses(session);
@@ -432,7 +449,9 @@ impl Flow {
         let confidence = Some(confidence).filter(|confidence| (1..=3).contains(confidence));
         if let (true, Some(chosen), Some(confidence)) = (prediction.id == id, chosen, confidence) {
             if prediction.is_graded {
-                self.first_answers.entry(id.to_owned()).or_insert_with(|| option.to_owned());
+                self.first_answers
+                    .entry(id.to_owned())
+                    .or_insert(FirstAnswer { option: option.to_owned(), confidence });
             }
             self.records[self.step_index].answers[index] = Some(Answer { option: chosen, sure: confidence });
             self.prepare(session);

@@ -150,6 +150,16 @@ pub(super) fn score(points: Points, lesson: &Lesson, flow: &Flow) -> Grade {
         let predictions: Vec<Predicted> = answered
             .filter_map(|(prediction, (answer, resolved))| {
                 let Answer { option, sure } = (*answer)?;
+                if let Some(first) = flow.first_answers.get(&prediction.id) {
+                    let chosen = prediction.options.iter().find(|option| option.id == first.option);
+                    return Some(Predicted {
+                        id: prediction.id.clone(),
+                        option: first.option.clone(),
+                        sure: first.confidence,
+                        right: Some(flow.earns_points(prediction)),
+                        misconception: chosen.and_then(|option| option.misconception.clone()),
+                    });
+                }
                 let chosen = prediction.options.get(option)?;
                 Some(Predicted {
                     id: prediction.id.clone(),

@@ -1,6 +1,7 @@
 //! Carries the mark of a challenge and the first answer to a graded prediction from one version of an attempt to
 //! another: a retake, or a second window.
 
+use super::flow::FirstAnswer;
 use super::{Guide, Phase};
 use crate::session::{Directive, Recording, Session, Timeline};
 
@@ -32,11 +33,12 @@ fn mark_in(recording: &Recording, step: &str) -> Mark {
     mark
 }
 
-/// The id of the option that was first chosen for a prediction, from the notes alone.
-fn first_answer_in(recording: &Recording, id: &str) -> Option<String> {
+/// The first answer to a prediction, from the notes alone.
+fn first_answer_in(recording: &Recording, id: &str) -> Option<FirstAnswer> {
     recording.inputs.iter().find_map(|entry| match Directive::of(&entry.input)? {
-        Directive::Answer { prediction, option, .. } | Directive::FirstAnswer { prediction, option } => {
-            (prediction == id).then_some(option)
+        Directive::Answer { prediction, option, confidence }
+        | Directive::FirstAnswer { prediction, option, confidence } => {
+            (prediction == id).then_some(FirstAnswer { option, confidence })
         }
         _ => None,
     })
@@ -56,8 +58,8 @@ impl Guide {
         }
         let attempts = attempts(timeline.present());
         let answers = attempts.iter().filter_map(|attempt| first_answer_in(attempt, &prediction.id));
-        let Some(option) = answers.min_by_key(|option| prediction.is_key(option)) else { return false };
-        self.record_note(timeline, &Directive::FirstAnswer { prediction: prediction.id.clone(), option });
+        let Some(first) = answers.min_by_key(|answer| prediction.is_key(&answer.option)) else { return false };
+        self.record_note(timeline, &first.into_note(&prediction.id));
         true
     }
 

@@ -55,12 +55,12 @@ fn is_later_state(new: &Entry, old: &Entry) -> bool {
 }
 
 impl Store {
-    /// The best of the attempts at the newest one's lesson. A student's own attempts come before those without an id.
+    /// The best of the attempts at the newest one's lesson. A student's own attempts come before older ones without an id.
     /// If none can be graded, as when their course is elsewhere, it is the best as listed, without its score.
     pub(crate) fn best(&self, attempts: &[Entry]) -> Result<Entry, Text> {
         let newest = attempts.first().ok_or_else(nothing_saved)?;
         let mut versions: Vec<Entry> = attempts.iter().filter(|entry| entry.group == newest.group).cloned().collect();
-        if versions.iter().any(|entry| !entry.summary.student.is_empty()) {
+        if !newest.summary.student.is_empty() {
             versions.retain(|entry| !entry.summary.student.is_empty());
         }
         if versions.iter().any(|entry| entry.summary.student != versions[0].summary.student) {

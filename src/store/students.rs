@@ -6,7 +6,7 @@ use crate::lesson::grade::personal_seed;
 use crate::session::Recording;
 use std::path::Path;
 
-/// The file or the key of a student's command history. Labs share theirs with the attempts that have no id.
+/// The file or the key of a student's command history.
 fn history_name(student: &str) -> String {
     // An id may hold any character, and a file system may ignore case.
     if student.is_empty() { "history".into() } else { format!("history-{:016x}", personal_seed(student, "history")) }
@@ -50,8 +50,8 @@ impl Store {
 }
 
 impl Autosave {
-    /// The [`history_name`] of the open attempt's student.
-    pub(crate) fn history_name(&self) -> String {
-        history_name(self.owner.id())
+    /// The [`history_name`] of the open attempt's student. A lab has no owner, so it takes that of the `present` one.
+    pub(crate) fn history_name(&self, present: &str) -> String {
+        history_name(if self.is_attempt() { self.owner.id() } else { present })
     }
 }

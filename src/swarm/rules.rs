@@ -165,6 +165,8 @@ pub(crate) struct Rules {
     pub client_errors_fail: bool,
     /// A manager that is about to finish joining Raft counts as reachable.
     pub joining_managers_count: bool,
+    /// The commands of a lesson's step include the one that is still running when the step is complete.
+    pub running_commands_count: bool,
     /// A condition on `files` gets the content of a withheld file, and not its placeholder.
     pub conditions_read_withheld_files: bool,
 }
@@ -253,6 +255,7 @@ impl Rules {
         interrupts_stop_loads: true,
         client_errors_fail: true,
         joining_managers_count: true,
+        running_commands_count: true,
         conditions_read_withheld_files: true,
     };
 
@@ -359,7 +362,13 @@ impl Rules {
 
     /// These rules without the corrections of model 1.13.
     pub(crate) const fn before_model_1_13(self) -> Self {
-        Self { client_errors_fail: false, joining_managers_count: false, conditions_read_withheld_files: false, ..self }
+        Self {
+            client_errors_fail: false,
+            joining_managers_count: false,
+            running_commands_count: false,
+            conditions_read_withheld_files: false,
+            ..self
+        }
     }
 
     /// These rules without the corrections of model 1.12.

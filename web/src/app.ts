@@ -16,7 +16,7 @@ import { chosenMode } from "./settings";
 import { type SharedLink, shareLink } from "./share";
 import { Simulator } from "./simulator";
 import * as storage from "./storage";
-import { confirmStudent, followAttemptOf, needsConfirmation, student } from "./student";
+import { confirmedStudent, confirmStudent, followAttemptOf, needsConfirmation, student } from "./student";
 import { downloadSubmission, warnOfDamage } from "./submission";
 import { downloadRecording } from "./transfer";
 
@@ -348,7 +348,12 @@ export class App {
   /** Replaces the current lab, which stays open if this fails. `address` adds an entry to the browser's history. */
   private async open(target: Target, origin: Origin, address?: Link) {
     if (this.lab) this.lab.active = false;
-    const store = { items: storage.storeItems(), random: Math.random().toString(36).slice(2), title: origin.title };
+    const store = {
+      items: storage.storeItems(),
+      random: Math.random().toString(36).slice(2),
+      title: origin.title,
+      student: confirmedStudent(),
+    };
     const opened = await this.simulator.call("open", { target, storage: store }).catch((error) => {
       if (this.lab) this.lab.active = true;
       // Restarts the clock.
@@ -356,10 +361,12 @@ export class App {
       throw error;
     });
     const { lesson, warnings, needsTerminal, saved } = opened;
+    const isClassmates = lesson?.student && student() && lesson.student !== student();
     if (lesson) followAttemptOf(lesson.student);
     if (address) history.pushState(null, "", formatLink(address));
     notices.value = [];
     for (const warning of warnings) notify(warning);
+    if (isClassmates) notify(new Problem("classmates_attempt", lesson.student));
     if (lesson) warnOfDamage();
     if (saved) checkPersistence();
     const lab = new Lab(this.simulator, origin, opened, (notRun, next) => {

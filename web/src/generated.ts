@@ -850,7 +850,11 @@ random: string,
 /**
  * The title of a new lab that has no lesson.
  */
-title: string, };
+title: string,
+/**
+ * The id that has been confirmed in this tab, whose command history a lab without a lesson uses. Empty for none.
+ */
+student: string, };
 
 /**
  * The file to hand in.

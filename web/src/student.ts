@@ -18,6 +18,8 @@ function inSession<Result>(use: (storage: Storage) => Result): Result | undefine
 
 export const student = (): string => confirmed ?? read("student") ?? "";
 
+export const confirmedStudent = (): string => confirmed ?? "";
+
 export function confirmStudent(id: string): void {
   confirmed = id;
   write("student", id);

@@ -111,6 +111,7 @@ test("Next lesson follows the open attempt, and a new visit asks who is there", 
   await second.locator(".other-student").getByRole("button", { name: "Delete" }).click();
   await second.locator(".other-student a").click();
   await paused(second);
+  await expect(second.getByRole("alert")).toContainText("s1");
   await replacing(second, () => next(second).click());
   expect(await arrive(second, "")).toBe(false);
   await expect(idOnScreen(second)).toHaveText("s1");
@@ -125,6 +126,25 @@ test("Next lesson follows the open attempt, and a new visit asks who is there", 
   await page.keyboard.press("Enter");
   await expect(idOnScreen(page)).toHaveText("s1");
   await expect(page.locator("#lab")).toContainText("finished this before");
+});
+
+test("a sandbox offers only the commands of the student who is there", async ({ page }) => {
+  await useCourse(page);
+  const recalled = async (student: string, typed: string) => {
+    const tab = await visit(page, "#lesson=1", student);
+    await replacing(tab, () => tab.goto("#sandbox"));
+    await click(tab, "Pause");
+    await prompt(tab).press("ArrowUp");
+    await paused(tab);
+    const text = await prompt(tab).inputValue();
+    await prompt(tab).fill("");
+    await run(tab, `echo ${typed}`);
+    await tab.close();
+    return text;
+  };
+  await recalled("s1", "first");
+  expect(await recalled("s2", "second")).not.toContain("first");
+  expect(await recalled("s1", "third")).toContain("first");
 });
 
 test("practice looks like practice, and Restart keeps its seed", async ({ page }) => {

@@ -154,7 +154,16 @@ pub fn say_farewell(saver: &Saver, presenter: &LessonPresenter, recording: &Reco
             ]);
             format!("swarmlab incident{options}")
         }
-        None => format!("swarmlab learn {}{}", presenter.guide.flow.lesson.id, options([("student", student)])),
+        None => {
+            // The seed tells an attempt without an id from those of others.
+            let is_shared = student.is_none() && saving::store(None).has_students();
+            let seed = is_shared.then(|| recording.start.seed.0.to_string());
+            format!(
+                "swarmlab learn {}{}",
+                presenter.guide.flow.lesson.id,
+                options([("student", student), ("seed", seed)])
+            )
+        }
     };
     if let Some(text) = saver.autosave.farewell(presenter, resume, &selector) {
         outln!("{}", text.render(presenter.locale()));

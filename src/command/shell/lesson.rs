@@ -19,7 +19,7 @@ pub fn learn(mut timeline: Timeline, mut presenter: LessonPresenter, saver: &mut
     let mut front = ShellFrontend::with_terminal(
         timeline,
         presenter.guide.learner,
-        if interactive { Terminal::open(&saver.autosave.history_name()) } else { None },
+        if interactive { Terminal::open(&saver.autosave.history_name("")) } else { None },
         saver,
     );
     front.interactive = interactive;

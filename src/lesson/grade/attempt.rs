@@ -39,7 +39,7 @@ pub struct Attempt {
     /// The student whose attempt this is, if the file is named after them, as in `s1-2`.
     pub(super) author: Option<String>,
     /// The student whose personal seed it uses.
-    pub(super) owner: Option<String>,
+    pub(crate) owner: Option<String>,
     /// The path of the file, if it was read from one.
     pub(super) path: String,
     /// The student who handed it in, according to an LMS, a folder or the roster.
@@ -157,7 +157,7 @@ fn earlier_rules(session: &Session) -> Option<Text> {
 fn missed_predictions(flow: &Flow) -> impl Iterator<Item = Text> {
     let predictions = flow.lesson.steps.iter().flat_map(|step| &step.predictions);
     predictions.filter(|prediction| !flow.earns_points(prediction)).filter_map(|prediction| {
-        let option = flow.first_answers.get(&prediction.id)?;
+        let option = &flow.first_answers.get(&prediction.id)?.option;
         Some(t!(grade_first_answer_wrong, prediction = prediction.id, option))
     })
 }

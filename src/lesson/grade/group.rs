@@ -105,7 +105,7 @@ fn number(group: &mut [Attempt], locale: Locale) {
         }
     }
     let counted = (0..group.len()).filter(|index| group[*index].duplicate_of.is_none());
-    let best = counted.max_by_key(|index| group[*index].score());
+    let best = counted.max_by_key(|index| (group[*index].score(), group[*index].owner.is_some()));
     group.iter_mut().enumerate().for_each(|(index, attempt)| attempt.best = Some(index) == best);
 }
 

@@ -244,10 +244,14 @@ fn unify_spellings(attempts: &mut [Attempt]) {
 }
 
 impl Attempt {
-    /// Warns if the attempt counts for a student on the roster although its id is not exactly one of theirs.
-    pub(crate) fn id_warning(&self, roster: &Roster) -> Option<Text> {
-        let owner = self.owner.as_deref()?;
+    /// Warns if the attempt counts for a student on the roster although its id is not exactly one of theirs. A missing id
+    /// matters only in a class that `uses_ids`.
+    pub(crate) fn id_warning(&self, roster: &Roster, uses_ids: bool) -> Option<Text> {
         let student = &roster.find(self.student())?.id;
+        let Some(owner) = self.owner.as_deref() else {
+            let counts = self.best && self.grade.points > 0;
+            return (uses_ids && counts).then(|| t!(grade_without_id, path = self.path, student));
+        };
         let is_own = roster.find(owner).is_some_and(|listed| listed.id == *student);
         (!is_own).then(|| t!(grade_other_id, path = self.path, student, owner))
     }

@@ -139,10 +139,9 @@ impl Guide {
         for note in abandoned::notes(&abandoned.lesson, inputs, kept, self.teacher) {
             self.record_note(timeline, &note);
         }
-        for (prediction, option) in &abandoned.first_answers {
+        for (prediction, first) in &abandoned.first_answers {
             if !self.flow.first_answers.contains_key(prediction) {
-                let first = Directive::FirstAnswer { prediction: prediction.clone(), option: option.clone() };
-                self.record_note(timeline, &first);
+                self.record_note(timeline, &first.clone().into_note(prediction));
             }
         }
         if abandoned.is_retake && !self.flow.is_retake {

@@ -24,16 +24,17 @@ impl LessonPresenter {
         std::mem::replace(&mut self.submission, text) != self.submission && self.submission.is_some()
     }
 
-    /// The two results of the lesson.
+    /// The completed steps, the challenges solved unaided, and the graded predictions that earned nothing.
     pub(super) fn results(&self) -> Text {
         let flow = &self.guide.flow;
         let done = flow.records.iter().filter(|record| record.done.is_some()).count();
         let Challenges { unaided, total } = Challenges::of(flow);
         let completed = t!(lesson_steps_completed, done, steps = flow.records.len());
-        if total == 0 {
-            return completed;
-        }
-        Text::join([completed, t!(lesson_unaided, unaided, total)], " ")
+        let challenges = (total > 0).then(|| t!(lesson_unaided, unaided, total));
+        let predictions = flow.lesson.steps.iter().flat_map(|step| &step.predictions);
+        let count = predictions.filter(|it| flow.first_answers.contains_key(&it.id) && !flow.earns_points(it)).count();
+        let missed = (count > 0).then(|| t!(lesson_first_answers_wrong, count));
+        Text::join([completed].into_iter().chain(challenges).chain(missed), " ")
     }
 
     pub(super) fn recap(&self) -> String {

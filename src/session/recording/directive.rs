@@ -49,6 +49,7 @@ pub(crate) enum Directive {
     FirstAnswer {
         prediction: String,
         option: String,
+        confidence: u8,
     },
     /// The next line is the fault of the step with this id.
     Release(String),
@@ -121,9 +122,11 @@ impl Directive {
                 option: option.into(),
                 confidence: confidence.parse().ok()?,
             },
-            ["first-answer", prediction, option] => {
-                Self::FirstAnswer { prediction: prediction.into(), option: option.into() }
-            }
+            ["first-answer", prediction, option, confidence] => Self::FirstAnswer {
+                prediction: prediction.into(),
+                option: option.into(),
+                confidence: confidence.parse().ok()?,
+            },
             ["release", ref step @ ..] => Self::Release(step.join(" ")),
             ["hint", ref cause @ ..] => Self::Hint(cause.join(" ").parse().ok()),
             ["solution", ..] => Self::Solution,
@@ -163,7 +166,9 @@ impl fmt::Display for Directive {
             Self::Student(id) => write!(f, " student {}", encode(id)),
             Self::Next(step) => write!(f, " next {step}"),
             Self::Answer { prediction, option, confidence } => write!(f, " answer {prediction} {option} {confidence}"),
-            Self::FirstAnswer { prediction, option } => write!(f, " first-answer {prediction} {option}"),
+            Self::FirstAnswer { prediction, option, confidence } => {
+                write!(f, " first-answer {prediction} {option} {confidence}")
+            }
             Self::Release(step) => write!(f, " release {step}"),
             Self::Hint(None) => f.write_str(" hint"),
             Self::Hint(Some(cause)) => write!(f, " hint {cause}"),
@@ -298,7 +303,7 @@ mod tests {
             "student s%20%1",
             "next end",
             "answer who m2 3",
-            "first-answer who m2",
+            "first-answer who m2 3",
             "release kill",
             "hint",
             "hint 1",

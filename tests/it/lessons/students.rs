@@ -38,8 +38,28 @@ fn a_classmates_file_earns_nothing() {
     let states =
         Vec::from_iter(grades.iter().map(|it| (it["student"].as_str().unwrap(), it["state"].as_str().unwrap())));
     assert_eq!(states, [("s1", "passed"), ("s2", "refused"), ("s3", "passed"), ("s4", "passed")]);
+    let warnings = sandbox.run("grade class --roster roster.csv", "").stderr;
+    assert!(warnings.contains("s4.rec") && !warnings.contains("s1.rec"), "{warnings}");
     let upload = sandbox.read("upload.csv");
     assert!(upload.contains("\ns1,100") && !upload.contains("\ns2,100") && upload.contains("\nTotal,,400"), "{upload}");
+}
+
+#[test]
+fn a_student_without_an_id_never_exports_a_classmates_attempt() {
+    let sandbox = course("export");
+    sandbox.ok("learn one --student s1", LOOK);
+    let screen = sandbox.ok("learn one --anew", LOOK);
+    assert_eq!(sandbox.run("learn one --export mine.rec", "").status, Some(2));
+    let suggested = screen.split('`').find(|part| part.contains("--export")).expect("a command to export");
+    sandbox.ok(suggested.trim_start_matches("swarmlab "), "");
+    assert!(!sandbox.read(suggested.rsplit(' ').next().unwrap()).contains("student s1"));
+}
+
+#[test]
+fn the_command_that_completes_a_step_is_counted() {
+    let sandbox = course("count");
+    sandbox.ok("learn quiz --student s1 --record s1.rec", &format!("{LOOK}{RIGHT}{CREATE}"));
+    assert_eq!(grade(&sandbox, "s1.rec")["steps"][1]["commands"], 1);
 }
 
 #[test]
@@ -91,7 +111,9 @@ fn only_a_right_first_answer_earns_the_points_of_a_graded_prediction() {
             assert_eq!(grade(&sandbox, &format!("{student}.rec"))["points"], points, "{student}");
             let best = format!("learn quiz --student {student} --attempt 1 --export {student}-retake.rec");
             sandbox.ok(&best, "");
-            assert_eq!(grade(&sandbox, &format!("{student}-retake.rec"))["points"], points, "{student}");
+            let retaken = grade(&sandbox, &format!("{student}-retake.rec"));
+            assert_eq!(retaken["points"], points, "{student}");
+            assert_eq!(retaken["steps"][1]["predictions"][0]["right"], first == RIGHT, "{retaken}");
         }
     }
 }
@@ -160,6 +182,8 @@ fn the_next_student_at_a_terminal_is_asked_and_gets_nothing_of_the_last() {
             pty.send(&format!("\x15echo {word} $((40+3))\r"));
             pty.wait_for_text(&format!("{word} 43"));
             let screen = pty.text();
+            let student = if ["first", "fourth"].contains(&word) { "s1: " } else { "s2: " };
+            assert!(!mode.is_empty() || screen.contains(student), "{screen}");
             for other in ["first", "second"].iter().filter(|other| **other != word) {
                 assert_eq!(screen.contains(other), *other == recalled, "{screen}");
             }

@@ -88,7 +88,12 @@ impl Pages {
             Phase::Broken => StyleRole::Bad,
             _ => StyleRole::Line,
         };
-        let inside = canvas.frame(area, &[(title, StyleRole::Strong)], border, false);
+        // The id comes first, so that a narrow pane still shows whose attempt this is.
+        let student = match presenter.owner().id() {
+            "" => String::new(),
+            id => format!("{id}: "),
+        };
+        let inside = canvas.frame(area, &[(&student, StyleRole::Key), (title, StyleRole::Strong)], border, false);
         let lines: Vec<&str> = self.text.lines().collect();
         for (row, index) in (0..inside.height).zip(self.first..self.first + self.page_len(area)) {
             canvas.row(inside, row, &spans(presenter, &lines, index));
