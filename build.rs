@@ -62,12 +62,10 @@ fn main() {
     std::fs::write(out.join("messages.rs"), code).expect("OUT_DIR is writable");
 }
 
-/// The folder of each language, and then that of each earlier English wording.
+/// The folder of each language.
 fn catalogue_folders() -> Vec<PathBuf> {
-    let earlier = Path::new("locales/earlier");
     let mut folders = entries(Path::new("locales"));
-    folders.extend(entries(earlier));
-    folders.retain(|path| path.is_dir() && path != earlier);
+    folders.retain(|path| path.is_dir());
     folders
 }
 

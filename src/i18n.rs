@@ -4,8 +4,6 @@
 //! signature from each English message, so a wrong id or argument is a compile error and an unused message is a
 //! warning.
 
-pub(crate) mod wording;
-
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
 use std::cmp::Ordering;
@@ -40,19 +38,9 @@ impl Locale {
     /// The default locale.
     pub const ENGLISH: Self = Self("en");
 
-    /// The wording of release 0.1.0. It is never displayed: scenarios and lessons that match on it keep their verdicts.
-    pub(crate) const LEGACY: Self = Self("en-legacy");
-    pub(crate) const LAST_RELEASE: Self = Self::of_release("en-34df059");
-    pub(crate) const BEFORE_LAST_RELEASE: Self = Self::of_release("en-71a8730");
-
-    /// The catalogue `locales/earlier/en-RELEASE`, with the messages that were reworded since that release.
-    pub(crate) const fn of_release(code: &'static str) -> Self {
-        Self(code)
-    }
-
     /// Every locale that a user can choose.
     pub fn all() -> impl Iterator<Item = Self> {
-        SOURCES.iter().map(|(code, _)| Self(code)).filter(|locale| !locale.0.starts_with("en-"))
+        SOURCES.iter().map(|(code, _)| Self(code))
     }
 
     /// Finds the locale for a language code or a POSIX locale name, such as `ru` or `ru_RU.UTF-8`.
@@ -67,16 +55,9 @@ impl Locale {
         self.0
     }
 
-    /// The catalogue that supplies the messages which this one lacks. What was reworded after a release had its
-    /// earlier wording in the releases before it too.
+    /// The catalogue that supplies the messages which this one lacks.
     fn fallback(self) -> Option<Self> {
-        match self {
-            Self::ENGLISH => None,
-            Self::LAST_RELEASE => Some(Self::ENGLISH),
-            Self::BEFORE_LAST_RELEASE => Some(Self::LAST_RELEASE),
-            _ if self.0.starts_with("en-") => Some(Self::BEFORE_LAST_RELEASE),
-            _ => Some(Self::ENGLISH),
-        }
+        (self != Self::ENGLISH).then_some(Self::ENGLISH)
     }
 
     /// Parses the catalogue on first use.
@@ -325,8 +306,7 @@ mod tests {
         assert_eq!(text.to_string(), format!("a, 18446744073709551615 and {}", t!(ui_key_quit)));
         let russian = Locale::find("ru_RU.UTF-8").unwrap();
         assert_eq!(text.render(russian), format!("a, 18446744073709551615 и {}", t!(ui_key_quit).render(russian)));
-        assert_eq!(text.render(Locale::LEGACY), text.to_string());
-        assert_eq!(Locale::find("en-legacy"), Some(Locale::ENGLISH));
+        assert_eq!(Locale::find("en-GB"), Some(Locale::ENGLISH));
         assert_eq!(Locale::find("xx"), None);
     }
 

@@ -22,8 +22,6 @@ mod timeline;
 mod typing;
 mod verbs;
 
-pub(crate) use crate::i18n::wording::Wording;
-pub(crate) use crate::shell::Transcript;
 pub use command_log::CompletedCommand;
 pub(crate) use command_log::changes;
 pub(crate) use command_log::command_pattern::CommandPattern;
@@ -77,7 +75,7 @@ use crate::net::HostId;
 use crate::swarm::api::call::Reply;
 use crate::swarm::world::event::ClientId;
 use crate::swarm::world::{ClientEvent, World, WorldConfig};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use terminal::Process;
 
@@ -108,9 +106,6 @@ pub struct Session {
     failures: Option<Vec<FailedCommand>>,
     /// The language of displayed output.
     locale: Locale,
-    wording: Wording,
-    /// The terminals in which a filter has matched only an earlier wording.
-    reworded: BTreeSet<TerminalId>,
     /// Scheduling settings that commands cannot change. Set only in a rerun.
     pinned: rerun::Pinned,
     /// Set only when a scenario runs again without its faults.
@@ -196,8 +191,6 @@ impl Session {
             command_log: command_log::CommandLog::default(),
             failures: None,
             locale: Locale::ENGLISH,
-            wording: Wording::default(),
-            reworded: BTreeSet::new(),
             pinned: rerun::Pinned::default(),
             undisturbed: None,
             earlier_policies: Vec::new(),

@@ -18,7 +18,6 @@ pub mod syntax;
 mod system;
 mod text;
 mod tools;
-mod transcript;
 
 pub(crate) use environment::Environment;
 pub(crate) use error::LocatedError;
@@ -30,4 +29,3 @@ pub(crate) use system::{
 };
 pub(crate) use text::{absolute, lossy, quote};
 pub(crate) use tools::changed_mode;
-pub(crate) use transcript::Transcript;

@@ -53,7 +53,6 @@ diagram_stop_flapping = Stop the flapping
 
 ## Partitions and links in `why`
 
-# $each: a sentence for each link
 cause_partition = The network is partitioned into { $count } sides. { $sides }
 partition_side = Side { $side } ({ $hosts }) has { $managers } of { $total } { $total ->
     [one] manager
@@ -74,13 +73,9 @@ verdict_on_side = { $state } on side { $side }
 prompt_on_minority = Your prompt is on { $node } (side { $side }), which has no quorum. To switch, run `on { $manager }`.
 prompt_on_worker = Your prompt is on the worker { $node } (side { $side }). To manage the swarm, run `on { $manager }`.
 prompt_cut_off = Your prompt is on { $node }, which cannot reach the leader. To switch, run `on { $manager }`.
-# $each: a sentence for each link
 cause_link_flaps = { $links } keeps going down and up.
-# $each: a sentence for each link
 cause_dead_link = { $fault }, so nothing gets through.
-# $each: a sentence for each link
 cause_poor_link = { $fault }, so requests and heartbeats can time out.
-# $each: a sentence for each link
 cause_poor_worker_link = { $fault }, which delays requests.
 cause_poor_network = The cluster's own network has { $settings }.
 answer_when_up = { $fault } when it is up

@@ -104,6 +104,4 @@ load_periods = Failures:  { $count ->
         [1] from
        *[other] { $count } periods from
     } { $first } to { $last }:
-# $earlier: the same facts as earlier releases laid them out, which their checks match
-reworded = { $shown }
 load_explain = Run `why request { $request }` to trace the last failure.

@@ -65,9 +65,7 @@ cause_evicted_as_down = Swarm gave up the tasks on { $node } at { $time }, becau
 next_longer_heartbeat = To keep tasks through short network faults, raise the period with `docker swarm update --dispatcher-heartbeat`. Swarm then also takes longer to notice a dead node. To list the tasks:
 evidence_heartbeat_period = The swarm has --dispatcher-heartbeat { $period }
 cause_managers_off = { $nodes } are powered off.
-# $each: a sentence for each host
 cause_hosts_off = { $nodes } are powered off.
-# $each: a sentence for each host
 answer_same_on_hosts = The same applies to { $nodes }.
 evidence_nothing_changes = Without a quorum, nothing is scheduled or changed.
 

@@ -82,5 +82,4 @@ load_many_backends = контейнеров: { $count }, хостов: { $hosts 
 load_failures = Ошибки:    с { $first } по { $last }: { $kinds }
 load_many_changes = Изменений в списке целей: { $count }. Последнее:
 load_periods = Ошибки:    с { $first } по { $last }, периодов { $count }:
-reworded = { $shown }
 load_explain = `why request { $request }` покажет причину последней ошибки.

@@ -115,21 +115,14 @@ fn copies(path: &Path, name: &str, from: Option<&Path>) -> Result<Vec<NewFile>, 
     Ok(files)
 }
 
-/// Replaces the value of the top-level `name`, and sets `wording` if it is unset. Keeps comments and layout.
+/// Replaces the value of the top-level `name`. Keeps comments and layout.
 fn renamed(text: &str, name: &str) -> String {
     #[derive(serde::Deserialize)]
     struct Named {
         name: toml::Spanned<String>,
-        wording: Option<toml::Value>,
     }
     let mut text = text.to_owned();
     if let Ok(old) = toml::from_str::<Named>(&text) {
-        let end = text[old.name.span().end..].find('\n').map_or(text.len(), |end| old.name.span().end + end);
-        let end = text[..end].trim_end_matches('\r').len();
-        let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
-        if old.wording.is_none() {
-            text.insert_str(end, &format!("{newline}wording = \"current\""));
-        }
         text.replace_range(old.name.span(), &toml::Value::from(name).to_string());
     }
     text

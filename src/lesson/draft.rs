@@ -10,8 +10,7 @@ use crate::i18n::{Locale, Text, t};
 pub use recorded::Draft;
 use std::fmt::Write;
 
-const SKELETON: &str = r#"wording = "current"
-matching = "parsed"
+const SKELETON: &str = r#"matching = "parsed"
 guidance = "fading"
 extensions = []
 minutes = 10

@@ -15,9 +15,13 @@ use crate::predicate::{Subject, UnmetCondition, Verdict, Watcher};
 use crate::session::{CommandPattern, Session, TerminalId, is_read_only_line};
 use crate::swarm::world::World;
 use crate::swarm::world::load::RequestStats;
+use crate::session::CompletedCommand;
 use std::borrow::Cow;
+use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
+
+type Assumption<'a> = &'a dyn Fn(&CompletedCommand, &str) -> bool;
 
 /// A view of a session during a step: the current state, the state at the start of the step, and the commands run
 /// since.
@@ -32,8 +36,8 @@ pub struct StepView<'a> {
     baseline: Option<&'a Inventory>,
     /// Whether commands that are still running count as having succeeded.
     counts_running: bool,
-    /// Whether `why` counts as having printed any text.
-    assumes_why_matches: bool,
+    /// Says which phrases count as printed by a command that has not printed them.
+    assumes_printed: Option<Assumption<'a>>,
     own: &'a OwnSwarms,
     /// Set while the trials of a check are evaluated.
     copies: Option<&'a Copies>,
@@ -55,7 +59,7 @@ impl<'a> StepView<'a> {
             counted: None,
             baseline: None,
             counts_running: false,
-            assumes_why_matches: false,
+            assumes_printed: None,
             own,
             copies: None,
         }
@@ -115,9 +119,11 @@ impl View for StepView<'_> {
         let (first, counted) = (self.session.done() - records.len(), self.counted.filter(|_| is_read_only(words)));
         let running = self.counts_running.then(|| self.session.running_commands()).into_iter().flatten();
         Ok(records.iter().map(|record| &**record).chain(running).enumerate().any(|(number, record)| {
-            let printed = if self.assumes_why_matches && record.is("why") { None } else { printed };
+            let is_assumed = |(assumes, phrase): (Assumption<'_>, &str)| {
+                pattern.matches(record, None, success) && assumes(record, phrase)
+            };
             counted.is_none_or(|counted| counted.contains(&(first + number)))
-                && pattern.matches(record, printed, success)
+                && (pattern.matches(record, printed, success) || self.assumes_printed.zip(printed).is_some_and(is_assumed))
         }))
     }
     fn latest(&self, words: &str) -> Result<usize, String> {
@@ -411,12 +417,37 @@ impl StepEvaluator {
         self.check.condition().holds_without(view, &is_read_only)
     }
 
+    /// The phrases of swarmlab's own output that are all that the check lacks. Empty if it lacks anything else.
+    pub(super) fn missing_phrases(&self, session: &Session) -> Vec<String> {
+        let view = self.plain_view(session);
+        let exact = StepView { counted: Some(&self.counted), ..view };
+        let holds_with = |assumes: &dyn Fn(&str) -> bool| {
+            let assumes = |command: &CompletedCommand, phrase: &str| command.has_own_prose && assumes(phrase);
+            self.check.condition().judge(&StepView { assumes_printed: Some(&assumes), ..exact }) == Verdict::True
+        };
+        let asked = RefCell::new(BTreeSet::new());
+        let holds_with_all = holds_with(&|phrase| {
+            asked.borrow_mut().insert(phrase.to_owned());
+            true
+        });
+        if holds_with(&|_| false) {
+            return Vec::new();
+        }
+        let asked = Vec::from_iter(asked.into_inner());
+        // The check may require another phrase to be absent.
+        match asked.iter().find(|one| holds_with(&|phrase| phrase == *one)) {
+            Some(one) => vec![one.clone()],
+            None if holds_with_all => asked,
+            None => Vec::new(),
+        }
+    }
+
     fn fails_only_on_why(&self, view: &StepView) -> bool {
         if !view.session.done_since(view.commands_before).iter().any(|command| command.words[0] == "why") {
             return false;
         }
         let exact = StepView { counted: Some(&self.counted), ..*view };
-        let assumed = StepView { assumes_why_matches: true, ..exact };
+        let assumed = StepView { assumes_printed: Some(&|command, _| command.is("why")), ..exact };
         self.step.check.judge(&assumed) == Verdict::True && self.step.check.judge(&exact) != Verdict::True
     }
 

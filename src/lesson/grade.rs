@@ -14,6 +14,7 @@ mod incident;
 mod length;
 pub mod marks;
 mod ranking;
+mod reworded;
 #[cfg(feature = "native")]
 mod roster;
 #[cfg(feature = "native")]

@@ -13,7 +13,7 @@ use crate::scenario::presentation::Tab;
 use crate::scenario::read::{File, Table};
 use crate::scenario::text::SpannedText;
 use crate::session::lesson_limits::EXTENSIONS;
-use crate::session::{Directive, Wording};
+use crate::session::Directive;
 use std::sync::Arc;
 
 /// The default of a step's `stable`.
@@ -144,7 +144,7 @@ impl Reader<'_, '_> {
     /// The setup commands. The choices of wording, matching and extensions are among them, so that recordings keep these.
     fn prelude(&self, top: &Table) -> Vec<Line> {
         let mut lines = Vec::new();
-        if check::wording(self.file, top) == Wording::Current {
+        if top.text("wording").is_some_and(|wording| wording.text == "current") {
             lines.extend(Line::parse(&Directive::CurrentWording.to_string()));
         }
         lines.extend(self.lines(top, "prelude"));

@@ -46,7 +46,7 @@ pub(crate) fn load_text(world: &World, load: &Load, offers_why: bool) -> Text {
 fn rounded(span: Duration) -> Text {
     let nanos = span.as_nanos();
     let unit = 10_i64.pow(nanos.checked_ilog10().unwrap_or(0).saturating_sub(2));
-    t!(reworded, shown = Duration::from_nanos(nanos.saturating_add(unit / 2) / unit * unit), earlier = span)
+    Duration::from_nanos(nanos.saturating_add(unit / 2) / unit * unit).to_text()
 }
 
 /// The columns of a text in English. Translations of these rows are about as long.
@@ -86,12 +86,12 @@ fn backends(world: &World, load: &Load) -> Option<Text> {
         let id = if is_ambiguous { format!(" ({})", short_id(endpoint)) } else { String::new() };
         items.push(Text::Joined(vec![name.clone(), format!("{id}: {count}").into()], ""));
     }
-    let shown = in_rows(&items, "   ", MAX_BACKEND_ROWS).unwrap_or_else(|| {
+    let backends = in_rows(&items, "   ", MAX_BACKEND_ROWS).unwrap_or_else(|| {
         let hosts = BTreeSet::from_iter(load.by().map(|(endpoint, _)| endpoint.host)).len();
         let requests = if fewest == most { most.to_string() } else { format!("{fewest}–{most}") };
         t!(load_many_backends, count = items.len(), hosts, requests)
     });
-    Some(t!(load_backends, backends = t!(reworded, shown, earlier = Text::join(items, "   "))))
+    Some(t!(load_backends, backends))
 }
 
 fn counts(kinds: &BTreeMap<&'static str, u64>) -> Vec<Text> {
@@ -107,14 +107,13 @@ fn failures(load: &Load) -> Option<Text> {
         rows.push(t!(load_failures, first = gap.first, last = gap.last, kinds = Text::join(counts(&gap.kinds), ", ")));
         gap.kinds.iter().for_each(|(kind, count)| *totals.entry(*kind).or_default() += count);
     }
-    let earlier = Text::join(&rows, "\n");
     if rows.len() <= MAX_ROWS && rows.iter().all(|row| width(row) < ROOM + NEXT_ROW.len()) {
-        return Some(earlier);
+        return Some(Text::join(rows, "\n"));
     }
     let periods = t!(load_periods, count = rows.len(), first, last);
     let kinds = in_rows(&counts(&totals), ", ", usize::MAX)?;
     let separator = if width(&periods) + 1 + width(&kinds) < ROOM + NEXT_ROW.len() { " " } else { NEXT_ROW };
-    Some(t!(reworded, shown = Text::join([periods, kinds], separator), earlier))
+    Some(Text::join([periods, kinds], separator))
 }
 
 fn health_changes(world: &World, load: &Load) -> Option<Text> {
@@ -127,10 +126,8 @@ fn health_changes(world: &World, load: &Load) -> Option<Text> {
         rows.push(if change.healthy { t!(traffic_restored, at, target) } else { t!(traffic_removed, at, target) });
     }
     let last = rows.last()?;
-    let earlier = Text::join(&rows, "\n");
     if rows.len() <= MAX_ROWS {
-        return Some(earlier);
+        return Some(Text::join(rows, "\n"));
     }
-    let shown = Text::join([&t!(load_many_changes, count = rows.len()), last], "\n");
-    Some(t!(reworded, shown, earlier))
+    Some(Text::join([&t!(load_many_changes, count = rows.len()), last], "\n"))
 }

@@ -56,12 +56,12 @@ pub(crate) fn summary_text(world: &World) -> Text {
     lines.extend(world.autoscalers().map(|autoscaler| autoscaler.description()));
     lines.push(registry(world));
     let faults = faults::in_force(world);
-    let shown = if faults.is_empty() {
+    let listing = if faults.is_empty() {
         t!(look_no_faults).line()
     } else {
         Text::lines([t!(look_faults, count = faults.len()), faults::listing(&faults)])
     };
-    Text::Joined(vec![Text::lines(lines), t!(reworded, shown, earlier = "")], "")
+    Text::Joined(vec![Text::lines(lines), listing], "")
 }
 
 /// The leader's term, or else the highest. A candidate that is cut off can be in a later term than the leader.

@@ -3,7 +3,7 @@
 use super::summary::Summary;
 use super::text::hanging_indent;
 use crate::markup::junit::Case;
-use crate::scenario::run::notes::{Note, NoteKind};
+use crate::scenario::run::notes::Note;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -20,7 +20,7 @@ impl Group<'_> {
         let Self { worst, seed, runs } = self;
         let line = worst.line.map(|line| format!(" (line {line})")).unwrap_or_default();
         let sentence = format!("{}{line}: {}", worst.subject, worst.message);
-        if total_runs == 1 || worst.kind == NoteKind::EarlierWording {
+        if total_runs == 1 {
             return sentence;
         }
         if worst.unknown_for.is_none() {

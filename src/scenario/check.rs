@@ -3,7 +3,7 @@
 //! Validation collects every problem instead of stopping at the first. See docs/internals/architecture.md §7 and §8,
 //! rule 8.
 
-use crate::session::{ScenarioSource, Wording};
+use crate::session::ScenarioSource;
 use serde::Deserialize;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -143,7 +143,8 @@ fn read_scenario(path: &str, file: &File, top: &Table, read: ReadFile) -> Scenar
     // The variables are already expanded. This makes the key a known one, for suggestions.
     let _ = top.value(vars::TABLE);
     let strict = top.bool("strict").unwrap_or(true);
-    let wording = wording(file, top);
+    // Files of earlier releases have this key, which no longer has an effect.
+    top.value("wording");
     let accepted = warning::accepted(file, top);
     let (policy, setup) = policy::read(file, top);
     let mut host_files = Vec::new();
@@ -192,22 +193,7 @@ fn read_scenario(path: &str, file: &File, top: &Table, read: ReadFile) -> Scenar
         thresholds,
         strict,
         accepted,
-        wording,
         ..Scenario::default()
-    }
-}
-
-/// Reads the key `wording` of a scenario or a lesson.
-pub(crate) fn wording(file: &File, top: &Table) -> Wording {
-    let Some(value) = top.text("wording") else { return Wording::Any };
-    match value.text.as_str() {
-        "current" => Wording::Current,
-        "any" => Wording::Any,
-        other => {
-            let problem = Problem::new(value.span, format!("unknown wording {other:?}"));
-            file.problem(problem.label("not recognised").help("use \"current\" or \"any\""));
-            Wording::Any
-        }
     }
 }
 

@@ -14,7 +14,7 @@ use super::{
 use crate::confidential::ConfidentialValues;
 use crate::engine::Duration;
 use crate::predicate::Condition;
-use crate::session::{ScenarioSource, Session, Wording};
+use crate::session::{ScenarioSource, Session};
 use crate::swarm::daemon::image::{Catalogue, Contents, ImageBehaviour};
 use crate::swarm::scheduler::Policy;
 use crate::swarm::world::WorldConfig;
@@ -87,7 +87,6 @@ pub struct Scenario {
     pub strict: bool,
     /// The kinds of warning that are not reported.
     pub(super) accepted: Vec<WarningKind>,
-    pub(super) wording: Wording,
     /// The values of `[vars]`.
     pub(super) variables: Vec<String>,
     /// The `--set` arguments that it was read with.

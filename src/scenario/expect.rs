@@ -2,7 +2,6 @@
 //!
 //! `judge` evaluates the expectations. See docs/internals/architecture.md §7.
 
-use crate::session::{Transcript, Wording};
 use regex::{Regex, RegexBuilder};
 
 use super::problem::Problem;
@@ -110,11 +109,10 @@ impl OutputRule {
 }
 
 impl OutputCheck {
-    /// Describes each mismatch of the transcript and exit status.
-    pub(super) fn mismatches(&self, transcript: &Transcript, status: i32, wording: Wording) -> Vec<String> {
-        let output = &transcript.text;
+    /// Describes each mismatch of the output and exit status.
+    pub(super) fn mismatches(&self, output: &str, status: i32) -> Vec<String> {
         let mut mismatches: Vec<String> = Vec::new();
-        for rule in self.rules.iter().filter(|rule| !transcript.satisfies(wording.fallbacks(), |text| rule.fits(text)))
+        for rule in self.rules.iter().filter(|rule| !rule.fits(output))
         {
             mismatches.push(format!("expected output that {}, got {output:?}", rule.expected()));
         }

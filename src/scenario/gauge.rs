@@ -112,11 +112,6 @@ impl Gauge {
         }
     }
 
-    /// Whether it is still waiting for a matching run of this step.
-    pub(super) fn awaits_step(&self, step: usize) -> bool {
-        !self.finished && matches!(&self.measure.until, EndCondition::Ran(rule) if rule.step.index == step)
-    }
-
     /// Records a completed run of a step.
     pub fn ran(&mut self, run: &StepRun) {
         let (EndCondition::Ran(rule), Some(began)) = (&self.measure.until, self.began) else { return };

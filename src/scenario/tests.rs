@@ -4,7 +4,6 @@ use super::read::{File, Table};
 use super::*;
 use crate::engine::Duration;
 use crate::observe::tests::settings;
-use crate::session::Wording;
 use crate::swarm::daemon::image::{Catalogue, ImageExit};
 
 /// The example of docs/internals/architecture.md.
@@ -102,12 +101,12 @@ fn a_full_scenario_is_parsed() {
     assert_eq!(scenario.expectations[2].name, scenario.expectations[2].condition.source());
     assert_eq!(scenario.outputs[0].step, StepRef { index: 0, shown: "create".into() });
     assert_eq!(
-        scenario.outputs[0].mismatches(&"web converged\n".to_owned().into(), 0, Wording::Current),
+        scenario.outputs[0].mismatches("web converged\n", 0),
         Vec::<String>::new()
     );
     let faults = ["expected output that contains \"converged\", got \"web\"", "expected exit status 0, got 1"];
-    assert_eq!(scenario.outputs[0].mismatches(&"web".to_owned().into(), 1, Wording::Current), faults);
-    assert_eq!(scenario.outputs[1].mismatches(&"a\n7\n".to_owned().into(), 0, Wording::Current), Vec::<String>::new());
+    assert_eq!(scenario.outputs[0].mismatches("web", 1), faults);
+    assert_eq!(scenario.outputs[1].mismatches("a\n7\n", 0), Vec::<String>::new());
 }
 
 /// A valid scenario with `head` inserted before `[cluster]` and `tail` after it.
@@ -304,11 +303,3 @@ proptest::proptest! {
     }
 }
 
-#[test]
-fn a_filter_in_a_step_matches_the_wording_of_the_first_release() {
-    let file = "format = 1\nname = 'old'\nduration = '1m'\ncluster = { managers = 3, workers = 1 }\n\
-         [[step]]\nat = '0s'\nrun = 'kill m2; kill m3; wait 30s; (look) | grep nobody && kill w1'";
-    let outcome = Scenario::parse("old.toml", file).unwrap().run(&Default::default());
-    let condition = crate::predicate::Condition::parse("!truth.hosts['w1'].up").unwrap();
-    assert_eq!(condition.judge(&crate::observe::WorldView(outcome.session.world())), crate::predicate::Verdict::True);
-}

@@ -8,12 +8,11 @@ pub(super) mod command_pattern;
 pub(super) mod command_trace;
 pub(super) mod failures;
 
-use super::{Entry, Input, Session, TerminalId, Wording};
+use super::{Entry, Input, Session, TerminalId};
 use crate::docker;
 use crate::engine::Time;
-use crate::i18n::{Locale, Text};
 use crate::net::HostId;
-use crate::shell::{Transcript, lossy};
+use crate::shell::lossy;
 use command_pattern::Context;
 use std::sync::Arc;
 
@@ -45,8 +44,8 @@ pub struct CompletedCommand {
     pub(super) started: Time,
     /// What a docker client still waited for when it was interrupted.
     pub(super) awaited: Vec<docker::Awaited>,
-    /// The messages that `text` was rendered from.
-    messages: Vec<Arc<Text>>,
+    /// Some of `text` is swarmlab's own prose, which a release may reword.
+    pub(crate) has_own_prose: bool,
     /// Set in a lesson that matches parsed commands.
     pub(super) context: Option<Box<Context>>,
     /// The stack files that `docker stack deploy` has read, by the names in its arguments.
@@ -54,15 +53,6 @@ pub struct CompletedCommand {
 }
 
 impl CompletedCommand {
-    /// Whether the output contains `phrase`.
-    pub(crate) fn printed(&self, phrase: &str, wording: Wording) -> bool {
-        self.text.contains(phrase) || wording.fallbacks().iter().any(|locale| self.rendered(*locale).contains(phrase))
-    }
-
-    fn rendered(&self, locale: Locale) -> String {
-        self.messages.iter().map(|message| message.render(locale)).collect()
-    }
-
     pub(crate) fn started(&self) -> Time {
         self.started
     }
@@ -76,9 +66,8 @@ impl CompletedCommand {
     }
 
     /// Appends output.
-    pub(super) fn print(&mut self, text: &str, message: Option<Arc<Text>>) {
-        // The log keeps thousands of commands, so it must not hold on to huge messages.
-        self.messages.extend(message.filter(|_| text.len() <= 4 * MAX_OUTPUT_BYTES));
+    pub(super) fn print(&mut self, text: &str, is_own_prose: bool) {
+        self.has_own_prose |= is_own_prose;
         self.text.push_str(text);
         if self.text.len() > MAX_OUTPUT_BYTES {
             let mut from = self.text.len() - MAX_OUTPUT_BYTES / 2;
@@ -207,7 +196,7 @@ impl Session {
         host: HostId,
         words: &[String],
         status: i32,
-        output: &Transcript,
+        output: &str,
     ) {
         // The log keeps thousands of commands, so it must not hold on to huge ones.
         let mut bytes = 0;
@@ -216,7 +205,7 @@ impl Session {
             bytes <= MAX_OUTPUT_BYTES
         });
         let mut entry = CompletedCommand { status, ..self.new_entry(id, host, kept.cloned().collect()) };
-        entry.print(&lossy(&output.text), output.messages().next().cloned());
+        entry.print(&lossy(output), false);
         entry.text.shrink_to_fit();
         self.append(entry);
     }

@@ -419,7 +419,7 @@ impl Terminal {
     /// Writes the output of the running command through its pipes and redirections.
     pub(super) fn write(&mut self, stream: Stream, text: &str, message: Option<Arc<Text>>) {
         if let Some(running) = &mut self.running {
-            running.print(text, message.clone());
+            running.print(text, message.is_some());
         }
         let Some(pid) = self.foreground else { return self.display(stream, text.to_owned(), message) };
         self.broken_pipe |= !self.shell.write(pid, stream, text, message);

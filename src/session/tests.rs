@@ -12,7 +12,6 @@ mod swarm;
 mod timeline;
 mod verbs;
 mod why;
-mod wording;
 mod written;
 
 use super::*;

@@ -14,7 +14,7 @@ pub(super) mod read_only;
 pub(super) mod suggestion;
 
 use super::shell::{self, ShellError};
-use super::{Directive, Handover, Input, Marker, PreparedLine, Session, TerminalId, Wording};
+use super::{Directive, Handover, Input, Marker, PreparedLine, Session, TerminalId};
 use crate::swarm::rules::Rules;
 
 impl Session {
@@ -35,7 +35,6 @@ impl Session {
             Some(
                 Directive::Restrict
                 | Directive::Rules(_)
-                | Directive::CurrentWording
                 | Directive::ParsedMatching
                 | Directive::Extensions(_),
             ) => self.start_lines(id, &Marker::PlainNote.append_to(text), None),
@@ -90,7 +89,6 @@ impl Session {
                 self.replays_earlier_links = false;
                 self.world.set_rules(Rules::of_model(&model));
             }
-            Some(Directive::CurrentWording) => self.wording = Wording::Current,
             Some(directive) => self.lesson_limits.apply(id, directive),
             None => self.select_links(text),
         }

@@ -1,7 +1,7 @@
 //! The boundary of the shell: what it asks of the machine at once ([`System`]) and what takes time ([`Effect`]).
 
 use super::syntax::Pipeline;
-use super::{Span, Transcript};
+use super::Span;
 use crate::engine::Duration;
 use crate::i18n::Text;
 use std::collections::BTreeMap;
@@ -163,18 +163,8 @@ pub(crate) trait System {
         self.addresses()
     }
 
-    /// The other wordings of its input on which a filter is tried.
-    fn earlier_wordings(&self) -> &'static [crate::i18n::Locale] {
-        &[]
-    }
-
-    /// Whether to use the result of a filter that succeeds only on an earlier wording.
-    fn accept_earlier_wording(&mut self) -> bool {
-        false
-    }
-
     /// Reports a built-in or tool that has finished, with its output on both streams.
-    fn command_finished(&mut self, _argv: &[String], _status: i32, _output: &Transcript) {}
+    fn command_finished(&mut self, _argv: &[String], _status: i32, _output: &str) {}
 
     /// Reports the start of a top-level pipeline of the prompt's input. `following` is the source offset of the next one.
     fn pipeline_started(&mut self, _pipeline: &Pipeline, _following: Option<usize>) {}

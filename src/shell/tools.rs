@@ -16,7 +16,6 @@ mod owners;
 mod perl;
 mod print;
 pub(super) mod regexp;
-mod rewording;
 mod sed;
 mod sort;
 mod words;
@@ -27,9 +26,8 @@ pub(super) use words::xargs;
 
 use super::limits::{PATH_BYTES, TOOL_BYTES, WORK};
 use super::text::{decode, encode};
-use super::{Environment, Flavor, Metadata, NOT_FOUND, System, Transcript, absolute};
+use super::{Environment, Flavor, Metadata, NOT_FOUND, System, absolute};
 use crate::i18n::Text;
-use std::sync::Arc;
 
 pub(super) type Tool = fn(&mut Context<'_>, &[&str]) -> Outcome;
 pub(super) type Outcome = Result<(), Failure>;
@@ -207,8 +205,6 @@ pub(super) struct Context<'a> {
     pub ignored: Option<String>,
     /// A notice to show beside the result.
     pub note: Option<Text>,
-    /// Files are not written.
-    dry_run: bool,
     reads_stdin: bool,
     pub streaming: bool,
     pub consumed: usize,
@@ -237,7 +233,6 @@ impl<'a> Context<'a> {
             seekable: false,
             ignored: None,
             note: None,
-            dry_run: false,
             reads_stdin: false,
             streaming: false,
             consumed: 0,
@@ -246,23 +241,6 @@ impl<'a> Context<'a> {
             err: String::new(),
             status: 0,
         }
-    }
-
-    /// Runs a tool, and again on each earlier wording of its `input`. Returns the message to attach to its output.
-    pub(super) fn run(
-        &mut self,
-        tool: Tool,
-        args: &[&str],
-        input: Option<&Transcript>,
-    ) -> (Outcome, Option<Arc<Text>>) {
-        let outcome = tool(self, args);
-        let message = match input {
-            Some(input) if outcome.is_ok() && self.reads_stdin && input.messages().next().is_some() => {
-                self.reword(tool, args, input)
-            }
-            _ => None,
-        };
-        (outcome, message)
     }
 
     fn options<'b>(&self, args: &[&'b str], spec: &str) -> Result<Options<'b>, Failure> {
@@ -318,7 +296,6 @@ impl<'a> Context<'a> {
         match name {
             "/dev/stdout" => self.out += text,
             "/dev/stderr" | "/dev/tty" => self.err += text,
-            _ if self.dry_run => {}
             _ => write_file(self.system, &self.env.dir, name, text, append)?,
         }
         Ok(())

@@ -172,6 +172,8 @@ pub struct Grader<'a> {
     pub personal: bool,
     /// The percentage of the points that a completed lesson needs in order to pass.
     pub pass_mark: u8,
+    /// Give no grade if the lesson checks for a phrase that has been reworded. The store ranks such attempts instead.
+    pub(super) finds_reworded: bool,
     /// The language of remarks.
     pub locale: Locale,
 }
@@ -179,7 +181,7 @@ pub struct Grader<'a> {
 impl<'a> Grader<'a> {
     /// `sources` are the course's files, which include its archived revisions.
     pub fn new(course: &'a Course, sources: &'a Sources) -> Self {
-        Self { course, sources, personal: false, pass_mark: 0, locale: Locale::ENGLISH }
+        Self { course, sources, personal: false, pass_mark: 0, finds_reworded: true, locale: Locale::ENGLISH }
     }
 
     /// Grades the recording `text`. `file` is its file name without the extension.
@@ -206,6 +208,9 @@ impl<'a> Grader<'a> {
         }
         let lesson = revision(entry, self.sources, claim.revision).unwrap_or_else(|| current.clone());
         let mut restored = Restored::replay(recording, &lesson)?;
+        if self.finds_reworded {
+            super::reworded::check(&restored)?;
+        }
         restored.remarks.extend(restored.flow.is_retake.then(|| t!(lesson_grade_retake)));
         let grade = score(self.course.points, &lesson, &restored.flow);
         Ok((restored, grade))

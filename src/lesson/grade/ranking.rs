@@ -47,7 +47,7 @@ impl Score {
     /// Grades the text of a recording. `None` if it is refused or cannot be graded.
     pub(crate) fn of_recording(course: &Course, sources: &Sources, text: &str) -> Option<Self> {
         let work_before = work::spent();
-        let attempt = Grader::new(course, sources).grade("", text);
+        let attempt = Grader { finds_reworded: false, ..Grader::new(course, sources) }.grade("", text);
         if work::spent() - work_before > MAX_GRADED_WORK {
             return None;
         }

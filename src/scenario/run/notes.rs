@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "snake_case")]
 pub(crate) enum NoteKind {
     PartlyUnknown,
+    /// Only the shards of releases before 0.11.0 have it.
     EarlierWording,
     UncountedContainers,
     SlowElection,
@@ -65,8 +66,4 @@ impl Note {
         Self { kind: NoteKind::FailedRelease, line, subject: service.into(), message, unknown_for: None }
     }
 
-    pub(super) fn earlier_wording(subject: String, line: Option<usize>) -> Self {
-        let message = "matches only the wording of an earlier release; update it to what the step prints now".into();
-        Self { kind: NoteKind::EarlierWording, line, subject, message, unknown_for: None }
-    }
 }

@@ -24,7 +24,7 @@ use crate::scenario::warning::WarningKind;
 use crate::scenario::{
     EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, Scenario, Side, Step, Warning, When,
 };
-use crate::session::{Session, StepCommands, Stop, TerminalId, Transcript};
+use crate::session::{Session, StepCommands, Stop, TerminalId};
 use crate::swarm::world::WorldConfig;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -78,7 +78,7 @@ pub(super) struct Runner<'a> {
     /// The output and exit status of each repeating step's previous run.
     previous_results: Vec<Option<(String, i32)>>,
     /// The whole output of each step that has an output check.
-    checked_output: BTreeMap<usize, Transcript>,
+    checked_output: BTreeMap<usize, String>,
     pub(super) printed: Vec<Printed>,
     pub(super) quiet: Vec<(Time, Arc<str>)>,
     pub(super) commands: StepCommands,
@@ -95,7 +95,6 @@ struct TrackedMeasure {
     /// The index of the expectation that ends the measure.
     follows: Option<usize>,
     within: Option<Duration>,
-    matched_earlier_wording: bool,
 }
 
 impl<'a> Runner<'a> {
@@ -124,7 +123,6 @@ impl<'a> Runner<'a> {
                 _ => RequestCounter::default(),
             },
             within: measure.within,
-            matched_earlier_wording: false,
             gauge: Gauge::new(measure.clone()),
         };
         let gauges: Vec<TrackedMeasure> = plan.measures.iter().map(tracked).collect();
@@ -164,7 +162,7 @@ impl<'a> Runner<'a> {
             previous_results: vec![None; steps.len()],
             active: Vec::new(),
             senders: BTreeMap::new(),
-            checked_output: plan.outputs.iter().map(|check| (check.step.index, Transcript::default())).collect(),
+            checked_output: plan.outputs.iter().map(|check| (check.step.index, String::new())).collect(),
             printed: Vec::new(),
             quiet: Vec::new(),
             commands: StepCommands::default(),
@@ -180,7 +178,6 @@ impl<'a> Runner<'a> {
     pub(super) fn set_up(&mut self, session: &mut Session, plan: &Scenario) {
         session.keep_failures();
         session.set_headless();
-        session.set_wording(plan.wording);
         if self.settles {
             session.keep_changes();
         }
@@ -489,6 +486,6 @@ impl<'a> Runner<'a> {
             return vec!["the step never started".to_owned()];
         }
         let status = self.terminals[step].map_or(0, |terminal| session.terminal(terminal).status);
-        check.mismatches(&self.checked_output[&step], status, self.wording(session, step))
+        check.mismatches(&self.checked_output[&step], status)
     }
 }

@@ -110,13 +110,12 @@ enum Form<'a> {
 
 /// The first argument of `ran`, `refused` or `printed`.
 pub(crate) struct CommandPattern<'a> {
-    session: &'a Session,
     form: Form<'a>,
 }
 
 impl<'a> CommandPattern<'a> {
     /// Reads a pattern by the rules that the session's lesson has chosen.
-    pub(crate) fn parse(session: &'a Session, text: &'a str) -> Result<Self, String> {
+    pub(crate) fn parse(session: &Session, text: &'a str) -> Result<Self, String> {
         let words: Vec<String> = text.split_whitespace().map(str::to_owned).collect();
         let form = match (words.first().map(String::as_str), words.len()) {
             // Asking for help can be the task.
@@ -131,7 +130,7 @@ impl<'a> CommandPattern<'a> {
             )),
             _ => Form::Program(normalise_words(text.split_whitespace())),
         };
-        Ok(Self { session, form })
+        Ok(Self { form })
     }
 
     /// Whether a command matches and, where they are given, has printed this text and has had this result.
@@ -153,7 +152,7 @@ impl<'a> CommandPattern<'a> {
             }),
             Form::Program(pattern) => is_program_match(pattern, command),
         };
-        is_match && has_result && printed.is_none_or(|text| command.printed(text, self.session.wording()))
+        is_match && has_result && printed.is_none_or(|text| command.text.contains(text))
     }
 }
 

@@ -6,7 +6,7 @@ use crate::session::files::USER_ID;
 use crate::session::host::{reads_key, selected_machine, system_file};
 use crate::session::typing::hint::not_simulated_hint;
 use crate::session::{HOME, Session, TerminalId, host_programs};
-use crate::shell::{self, Account, Environment, Lookup, Metadata, NOT_FOUND, System, Transcript};
+use crate::shell::{self, Account, Environment, Lookup, Metadata, NOT_FOUND, System};
 use crate::swarm::api::time;
 use crate::swarm::daemon::tree::{Entry, File, Permissions};
 use std::sync::Arc;
@@ -296,15 +296,7 @@ impl System for HostSystem<'_> {
         self.session.world.env.rules.address_commands_run
     }
 
-    fn earlier_wordings(&self) -> &'static [crate::i18n::Locale] {
-        crate::session::Wording::Any.fallbacks()
-    }
-
-    fn accept_earlier_wording(&mut self) -> bool {
-        self.session.accept_earlier_wording(self.terminal)
-    }
-
-    fn command_finished(&mut self, argv: &[String], status: i32, output: &Transcript) {
+    fn command_finished(&mut self, argv: &[String], status: i32, output: &str) {
         self.session.log_command(self.terminal, self.host, argv, status, output);
     }
 

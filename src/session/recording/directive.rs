@@ -26,7 +26,7 @@ pub(crate) enum Directive {
     },
     /// The attempt was begun with this version of the model, whose rules apply from here on.
     Rules(String),
-    /// The lesson has `wording = "current"`.
+    /// The lesson has `wording = "current"`. It has no effect, but stored attempts must find the same setup.
     CurrentWording,
     /// The lesson has `matching = "parsed"`.
     ParsedMatching,
@@ -217,8 +217,6 @@ fn decode(encoded: &str) -> Option<String> {
 /// A comment that is appended to a recorded line, so that its replay decides as the typed line did.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Marker {
-    /// The line's filters see only the current wording.
-    CurrentWording,
     /// The line opened an editor. Without it, a replayed editor command fails, as it did in the releases and front ends
     /// that have no editor.
     Editor,
@@ -243,7 +241,6 @@ impl Marker {
 
     fn name(self) -> &'static str {
         match self {
-            Self::CurrentWording => "current wording",
             Self::Editor => "editor",
             Self::PlainNote => "plain note",
             Self::SettingsRequired => "settings required",
@@ -349,8 +346,8 @@ mod tests {
 
     #[test]
     fn markers_are_found_and_stripped() {
-        let marked = Marker::CurrentWording.append_to(&Marker::Editor.append_to("nano a\nls"));
-        assert!(Marker::Editor.is_in(&marked) && Marker::CurrentWording.is_in(&marked));
+        let marked = Marker::SettingsRequired.append_to(&Marker::Editor.append_to("nano a\nls"));
+        assert!(Marker::Editor.is_in(&marked) && Marker::SettingsRequired.is_in(&marked));
         assert!(!Marker::PlainNote.is_in(&marked));
         assert_eq!(Marker::strip_all(&marked), "nano a\nls");
     }

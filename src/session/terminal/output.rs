@@ -1,12 +1,11 @@
-//! Terminal output in its three renderings.
+//! Terminal output in English and in the language of the user.
 //!
 //! Pipes, files and checks see English, so a run never depends on the locale. The locale applies only when output is taken
-//! for display. The checks of older scenarios and lessons also see the same messages in earlier [wordings](Wording).
+//! for display.
 
 use super::{Process, notice};
 use crate::i18n::{Locale, Text, t};
-use crate::session::{Chunk, Input, Session, TerminalId, Wording};
-use crate::session::{Directive, Marker};
+use crate::session::{Chunk, Input, Session, TerminalId};
 use std::sync::Arc;
 
 /// A piece of terminal output.
@@ -28,41 +27,6 @@ impl Output {
 }
 
 impl Session {
-    pub(crate) fn wording(&self) -> Wording {
-        self.wording
-    }
-
-    pub(crate) fn set_wording(&mut self, wording: Wording) {
-        self.wording = wording;
-    }
-
-    /// Whether a filter in this terminal has matched only an earlier wording.
-    pub(crate) fn matched_earlier_wording(&self, id: TerminalId) -> bool {
-        self.reworded.contains(&id)
-    }
-
-    /// Whether the running line may use the result of a filter that succeeds only on an earlier wording.
-    ///
-    /// The lines of older files may, so that they take the same branch as in their release. Any other line gets
-    /// [`Marker::CurrentWording`] appended to its recorded text, so that a replay refuses too.
-    pub(in crate::session) fn accept_earlier_wording(&mut self, id: TerminalId) -> bool {
-        let is_stored = self.terminals[id.0].runs_stored_line();
-        let Some((index, text)) = self.running_input(id) else { return false };
-        if Marker::CurrentWording.is_in(text) {
-            return false;
-        }
-        if is_stored && self.wording == Wording::Any {
-            self.reworded.insert(id);
-            return true;
-        }
-        // A lesson's recording already says so, and the text of its faults must not change.
-        if !self.inputs.iter().any(|entry| Directive::of(&entry.input) == Some(Directive::CurrentWording)) {
-            let text = Marker::CurrentWording.append_to(text);
-            Arc::make_mut(&mut self.inputs)[index].input = Input::Typed { terminal: id, text };
-        }
-        false
-    }
-
     /// The index and text of the recorded input that a terminal is running.
     pub(in crate::session) fn running_input(&self, id: TerminalId) -> Option<(usize, &str)> {
         let mut scripts = self.inputs.iter().enumerate().rev().filter_map(|(index, entry)| match &entry.input {
@@ -117,7 +81,7 @@ impl Session {
         outputs
     }
 
-    /// Takes a terminal's output with its messages. A chunk is empty if only its legacy rendering has text.
+    /// Takes a terminal's output with its messages.
     pub(crate) fn take_messages(&mut self, id: TerminalId) -> Vec<Output> {
         std::mem::take(&mut self.terminals[id.0].output)
     }

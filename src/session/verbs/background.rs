@@ -176,7 +176,7 @@ impl Session {
         }
         let mut entry = Arc::unwrap_or_clone(job.command);
         entry.status = status;
-        entry.print(&summary.to_string(), Some(summary.clone().into()));
+        entry.print(&summary.to_string(), true);
         if !is_printed {
             self.terminals[entry.terminal.0].summaries.push(summary);
             self.print_summaries(entry.terminal);

@@ -116,10 +116,9 @@ impl Session {
         if remaining.is_empty() {
             return Ok(lines.pop().map(Text::line));
         }
-        let earlier = Text::lines(&lines);
         lines.push(t!(verb_faults_remain, all = faults::has_heal_all(&self.world)));
         lines.push(faults::listing(&remaining));
-        Ok(Some(t!(reworded, shown = Text::lines(lines), earlier)))
+        Ok(Some(Text::lines(lines)))
     }
 
     /// Runs the repair of every fault in force. The log gets those commands instead of this one, so a lesson judges them.

@@ -336,7 +336,7 @@ impl Machine<'_> {
             Frame::Declared(arrays) => self.initialize_arrays(&arrays),
             Frame::Invoke(invocation) => self.invoke(&invocation, Reading::default()),
             Frame::Reading(invocation, reading) => self.invoke(&invocation, reading),
-            Frame::Sleeping(argv) => self.system.command_finished(&argv, status, &Default::default()),
+            Frame::Sleeping(argv) => self.system.command_finished(&argv, status, ""),
             Frame::Join(child) => self.reap(child),
             Frame::Wait { jobs, keeps_status } => {
                 jobs.into_iter().for_each(|job| self.reap(job));

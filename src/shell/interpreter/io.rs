@@ -7,7 +7,7 @@ use crate::shell::socket::{TCP_PREFIX, Target};
 use crate::shell::syntax::{Mode, Redirect};
 use crate::shell::text::{decode, encode};
 use crate::shell::tools::{random_bytes, read_file, write_file};
-use crate::shell::{Effect, NOT_FOUND, Pid, Stream, Transcript, absolute, lossy};
+use crate::shell::{Effect, NOT_FOUND, Pid, Stream, absolute, lossy};
 use std::sync::Arc;
 
 /// A writer blocks when this much is unread, as on Linux.
@@ -65,7 +65,7 @@ impl Source {
 /// A pipe. A file or here-document that is open for reading is a pipe without a writer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Pipe {
-    pub buffer: Transcript,
+    pub buffer: String,
     /// How much of the buffer has been read.
     pub offset: usize,
     /// The reader needs more than the buffer holds, so the writer must not block.
@@ -78,7 +78,7 @@ pub(super) struct Pipe {
 
 impl Pipe {
     pub(super) fn holding(text: String) -> Self {
-        Self { buffer: text.into(), ..Self::default() }
+        Self { buffer: text, ..Self::default() }
     }
 
     pub(super) fn capture() -> Self {
@@ -86,7 +86,7 @@ impl Pipe {
     }
 
     pub(super) fn unread(&self) -> &str {
-        &self.buffer.text[self.offset..]
+        &self.buffer[self.offset..]
     }
 }
 
@@ -95,7 +95,7 @@ impl Shell {
     pub(crate) fn write(&mut self, pid: Pid, stream: Stream, text: &str, message: Option<Arc<Text>>) -> bool {
         let index = pid.0 as usize;
         let Some(process) = self.processes.get(index) else { return false };
-        if text.is_empty() && message.is_none() {
+        if text.is_empty() {
             return true;
         }
         match process.descriptors[stream as usize].clone() {
@@ -117,7 +117,7 @@ impl Shell {
                     return false;
                 }
                 let Some(pipe) = &mut self.pipes[pipe] else { return false };
-                pipe.buffer.push(text, message);
+                pipe.buffer.push_str(text);
             }
             _ => {}
         }
@@ -218,8 +218,8 @@ impl Shell {
         let Some(pipe) = self.input_pipe() else { return };
         pipe.offset += bytes;
         pipe.hungry = false;
-        if pipe.offset * 2 > pipe.buffer.text.len() {
-            (pipe.buffer, pipe.offset) = (pipe.unread().to_owned().into(), 0);
+        if pipe.offset * 2 > pipe.buffer.len() {
+            (pipe.buffer, pipe.offset) = (pipe.unread().to_owned(), 0);
         }
     }
 
@@ -255,13 +255,13 @@ impl Shell {
 
 impl Machine<'_> {
     pub(super) fn print(&mut self, stream: Stream, text: &str) {
-        self.print_message(stream, text, None);
+        self.try_print(stream, text);
     }
 
     /// Writes for the current process. Returns false on a write error; a broken pipe also raises SIGPIPE.
-    pub(super) fn print_message(&mut self, stream: Stream, text: &str, message: Option<Arc<Text>>) -> bool {
+    pub(super) fn try_print(&mut self, stream: Stream, text: &str) -> bool {
         self.spent.work += text.len();
-        if !self.shell.write(Pid(self.current as u32), stream, text, message) {
+        if !self.shell.write(Pid(self.current as u32), stream, text, None) {
             self.process().signals.push(jobs::PIPE);
             return false;
         }
@@ -310,7 +310,7 @@ impl Machine<'_> {
             Some(Source::Random) => (decode(&random_bytes(self.system, (seen / 2).max(CHUNK))), 4),
             Some(Source::Repeat(text)) => (text.repeat(seen.max(CHUNK).div_ceil(text.len())), 0),
         };
-        pipe.buffer.push(&more, None);
+        pipe.buffer.push_str(&more);
         self.spent.work += 64 * CHUNK + cost * more.len();
         Some(seen)
     }

@@ -7,7 +7,7 @@ use crate::shell::limits::TOOL_BYTES;
 use crate::shell::socket::CONNECT;
 use crate::shell::text::{encode, file_name};
 use crate::shell::tools::{self, Context, Failure, Options, Outcome, Tool, fail, not_modelled, read_file};
-use crate::shell::{Effect, Exec, Lookup, NOT_FOUND, Stream, Transcript, absolute, lossy, quote};
+use crate::shell::{Effect, Exec, Lookup, NOT_FOUND, Stream, absolute, lossy, quote};
 use std::sync::Arc;
 
 pub(super) const NAMES: &[&str] =
@@ -107,7 +107,7 @@ impl Machine<'_> {
             false => self.find_program(argv),
         };
         let (plain, current, depth) = (file_name(name), self.current, self.process().frames.len());
-        let mut output = Transcript::default();
+        let mut output = String::new();
         let outcome = match program {
             Some(Program::External { reads_stdin }) => self.external(invocation, reads_stdin),
             Some(Program::Provided) if builtins::NAMES.contains(&plain) || builtins::NOT_MODELLED.contains(&plain) => {
@@ -132,7 +132,7 @@ impl Machine<'_> {
             Err(Failure::Error(status, message)) if is_builtin => self.fail(status, &format!("{plain}: {message}")),
             Err(Failure::Error(status, message)) => {
                 let message = format!("{plain}: {message}\n");
-                output.push(&message, None);
+                output += &message;
                 self.print(Stream::Err, &message);
                 self.set_status(status);
             }
@@ -218,7 +218,7 @@ impl Machine<'_> {
         name: &str,
         args: &[&str],
         reading: &mut Reading,
-        output: &mut Transcript,
+        output: &mut String,
     ) -> Outcome {
         match (name, args) {
             ("sleep", _) => return self.sleep(&invocation.argv, args),
@@ -276,7 +276,7 @@ impl Machine<'_> {
         name: &str,
         args: &[&str],
         reading: &mut Reading,
-        output: &mut Transcript,
+        output: &mut String,
     ) -> Outcome {
         let (complete, index) = (self.input().1, self.input_index());
         let Shell { processes, pipes, current, flavor, spent, .. } = &mut *self.shell;
@@ -290,7 +290,7 @@ impl Machine<'_> {
         );
         (context.complete, context.resumed, context.work) = (complete, reading.status.is_some(), spent.work);
         context.seekable = pipe.is_some_and(|pipe| pipe.is_file);
-        let (outcome, message) = context.run(tool, args, pipe.filter(|pipe| pipe.offset == 0).map(|pipe| &pipe.buffer));
+        let outcome = tool(&mut context, args);
         spent.work = context.work;
         if matches!(outcome, Err(Failure::Starved { .. } | Failure::TooLarge | Failure::NotModelled(_))) {
             return outcome;
@@ -301,7 +301,7 @@ impl Machine<'_> {
             self.not_modelled(&feature);
         }
         self.consume(consumed);
-        let written = self.print_message(Stream::Out, &out, message.clone());
+        let written = self.try_print(Stream::Out, &out);
         self.print(Stream::Err, &err);
         // `grep` succeeds if any part of its input matched.
         let status = reading.status.map_or(status, |earlier| earlier.min(status));
@@ -314,8 +314,8 @@ impl Machine<'_> {
             reading.status = Some(status);
             return Err(Failure::Starved { all: false });
         }
-        output.push(&out, message);
-        output.push(&err, None);
+        output.push_str(&out);
+        output.push_str(&err);
         outcome
     }
 

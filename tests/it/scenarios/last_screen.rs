@@ -204,20 +204,3 @@ fn the_help_for_a_missing_stack_file_shows_the_key_that_supplies_it() {
     assert!(!sandbox.ok("run a.toml", "").contains("Warnings"));
 }
 
-#[test]
-#[ignore = "slow"]
-fn no_shipped_scenario_relies_on_an_earlier_wording() {
-    let sandbox = Sandbox::empty("last-screen-wording");
-    let mut checked = 0;
-    for entry in std::fs::read_dir(root().join("scenarios")).unwrap() {
-        let path = entry.unwrap().path();
-        let text = std::fs::read_to_string(&path).unwrap_or_default();
-        // Only an output check, a pipe or a substitution reads a message.
-        if path.extension().is_some_and(|it| it == "toml") && compiled(r"output| \| |\$\(").is_match(&text) {
-            let report = sandbox.run_with(&["run", path.to_str().unwrap(), "--json", "-"], "").stdout;
-            assert!(report.contains("fingerprint") && !report.contains("earlier_wording"), "{}", path.display());
-            checked += 1;
-        }
-    }
-    assert!(checked > 0);
-}

@@ -1,98 +1,55 @@
-//! An old phrase matches only as another wording of what was printed, and never in a new file.
+//! Checks see only what swarmlab prints today. A lesson that quotes an earlier phrase gives no grade rather than a false one.
 
 use crate::support::root;
 use crate::support::sandbox::Sandbox;
-use serde_json::Value;
-
-const HEAD: &str = "format = 1\nname = 's'\nduration = '3m'\ncluster = { managers = 3, workers = 1 }\n";
-const WEB: &str = "docker service create -q --name web -p 80:80 --constraint node.role==worker nginx";
-const NO_QUORUM: &str = "kill m2; kill m3";
-
-/// A scenario that injects a fault, and later checks the output of a question.
-fn scenario(fault: &str, question: &str, rule: &str) -> String {
-    format!(
-        "{HEAD}[[step]]\nat = '0s'\nrun = '{WEB}; {fault}'\n[[step]]\nat = '2m'\nrun = '''{question}'''\n\
-         [[output]]\nstep = 2\n{rule}\n"
-    )
-}
-
-/// The exit status, and the number of notes on wording.
-fn verdict(sandbox: &Sandbox, arguments: &str) -> (i32, usize) {
-    let result = sandbox.run(&format!("run {arguments} --json -"), "");
-    let report: Value = result.stdout.parse().unwrap_or_else(|_| panic!("{}", result.stderr));
-    let notes = report["notes"].as_array().unwrap().iter().filter(|note| note["kind"] == "earlier_wording");
-    (result.status.unwrap(), notes.count())
-}
 
 #[test]
 #[ignore = "slow"]
 fn a_release_that_does_not_serve_is_not_healthy() {
     let sandbox = Sandbox::empty("wording-healthy");
     sandbox.copy_in(&root().join("tests/cases/outages"), ".");
-    assert_eq!(verdict(&sandbox, "healthy.toml"), (1, 0));
+    assert_eq!(sandbox.run("run healthy.toml", "").status, Some(1));
     sandbox.edit("healthy.toml", "image nginx:1.27 calls=http://db/\n", "");
-    assert_eq!(verdict(&sandbox, "healthy.toml"), (0, 0));
+    sandbox.ok("run healthy.toml", "");
 }
 
 #[test]
-#[ignore = "slow"]
-fn a_fact_that_was_not_printed_does_not_match() {
-    let sandbox = Sandbox::empty("wording-false");
-    for (fault, question, rule) in [
-        (NO_QUORUM, "why", "contains = 'Down'"),
-        (NO_QUORUM, "{ why; } | grep Down", "status = 0"),
-        ("kill m3 daemon", "why quorum", "contains = 'boot m3'"),
-        // The absence of a phrase from another wording is no fact.
-        ("kill w1", "{ why; } | grep 'not serving' | cat", "equals = ''"),
-        ("kill w1", "{ why; } | grep -c 'not serving' | cat", "equals = '0'"),
-        ("kill w1", "{ why; } | awk '/not serving/' | wc -l", "equals = '0'"),
-        ("kill w1", "{ why; } | head -1 | grep -qv 'not serving' && echo fine", "contains = 'fine'"),
-    ] {
-        sandbox.write("s.toml", &scenario(fault, question, rule));
-        assert_eq!(verdict(&sandbox, "s.toml"), (1, 0), "{question}: {rule}");
+fn an_earlier_phrase_does_not_match_whatever_the_key_says() {
+    let sandbox = Sandbox::empty("wording-key");
+    for key in ["", "wording = 'any'", "wording = 'current'"] {
+        for (phrase, status) in [(" 2 failed", 0), (" 2 not", 1)] {
+            let head = format!("format = 1\nname = 's'\nduration = '5s'\nstrict = false\ncluster.managers = 1\n{key}");
+            let step = "[[step]]\nat = '0s'\nrun = 'load http://m1:80/ rate=2/s for=1s'";
+            sandbox.write("s.toml", &format!("{head}\n{step}\n[[output]]\nstep = 1\ncontains = '{phrase}'\n"));
+            assert_eq!(sandbox.run("run s.toml", "").status, Some(status), "{key} {phrase}");
+        }
     }
 }
 
 #[test]
-#[ignore = "slow"]
-fn a_reworded_fact_matches_with_a_note_unless_the_file_is_new() {
-    for (fault, question, rule) in [
-        ("kill w1", "why", "matches = '^Down'"),
-        (NO_QUORUM, "look", "contains = 'nobody leads'"),
-        (NO_QUORUM, "{ look; } | grep -q nobody && echo found", "contains = 'found'"),
-    ] {
-        let sandbox = Sandbox::empty("wording-old");
-        sandbox.write("s.toml", &scenario(fault, question, rule));
-        assert_eq!(verdict(&sandbox, "s.toml --strict"), (0, 1), "{question}");
-        sandbox.ok("new copy --from s.toml", "");
-        assert_eq!(verdict(&sandbox, "copy.toml"), (1, 0), "{question}");
-        sandbox.write("s.toml", &scenario(fault, &format!("{question}\n# swarmlab: current wording"), rule));
-        assert_eq!(verdict(&sandbox, "s.toml"), (1, 0), "{question}");
-    }
-}
-
-#[test]
-#[ignore = "slow"]
-fn the_starter_has_no_fallback() {
-    let sandbox = Sandbox::empty("wording-starter");
-    sandbox.ok("new s", "");
-    let check = "\n[[step]]\nname = 'look'\nat = '1s'\nrun = 'look'\n[[output]]\nstep = 'look'\ncontains = 'belief'\n";
-    sandbox.write("s.toml", &(sandbox.read("s.toml") + check));
-    assert_eq!(verdict(&sandbox, "s.toml"), (1, 0));
-    assert_eq!(verdict(&sandbox, "s.toml --set wording=any"), (0, 1));
-    assert_eq!(sandbox.run("run s.toml --set wording=old", "").status, Some(2));
-}
-
-#[test]
-#[ignore = "slow"]
-fn a_new_lesson_has_no_fallback() {
+fn an_attempt_that_lacks_only_a_reworded_phrase_gets_its_grade_once_that_is_replaced() {
     let sandbox = Sandbox::empty("wording-lesson");
-    sandbox.ok("lesson new own", "");
-    let file = "lessons/01-own/lesson.toml";
-    sandbox.edit(file, "ran(\"docker node ls\")", "printed(\"look\", \"belief\") || ran(\"docker node ls\")");
-    sandbox.ok("learn own --record new.rec", "\nlook\n");
-    assert_eq!(sandbox.grades("new.rec")[0]["state"], "open");
-    sandbox.edit(file, "wording = \"current\"", "");
-    sandbox.ok("learn own --anew --record old.rec", "\nlook\n");
-    assert_eq!(sandbox.grades("old.rec")[0]["state"], "passed");
+    sandbox.copy_in(&root().join("tests/cases/students/lessons"), "lessons");
+    let (file, load) = ("lessons/01-one/lesson.toml", "load http://m1:80/ rate=2/s for=1s");
+    sandbox.edit(file, "do = [\"docker node ls\"]", &format!("do = [\"{load}\"]"));
+    sandbox.edit(file, "ran(\"docker node ls\")", "printed(\"load\", \" 2 failed\")");
+    sandbox.write("roster.csv", "Username,Grade,Maximum grade\ns1,77,100\ns2,77,100\ns3,77,100\ns4,77,100\n");
+    // s2 leaves without Enter, s3 sends other requests, and s4 none.
+    let typed = [format!("{load}\n"), load.into(), load.replace("2/s", "3/s"), "hosts".into()];
+    for (student, lines) in (1..).zip(typed) {
+        sandbox.run(&format!("learn one --student s{student} --record class/s{student}.rec"), &format!("\n{lines}\n"));
+    }
+    let states = || {
+        let grades = sandbox.grades("class --roster roster.csv --gradebook upload.csv");
+        Vec::from_iter(grades.iter().map(|grade| grade["state"].as_str().unwrap().to_owned()))
+    };
+    assert_eq!(states(), ["passed", "passed", "open", "open"]);
+
+    sandbox.edit(file, " 2 failed", " 2 not");
+    assert_eq!(states(), ["unknown", "unknown", "unknown", "open"]);
+    assert!(sandbox.read("upload.csv").contains("s1,77,100\ns2,77,100\n"));
+    assert!(sandbox.run("grade class/s1.rec", "").stdout.contains(" 2 not"));
+
+    sandbox.edit(file, " 2 not", " 2 failed");
+    assert_eq!(states(), ["passed", "passed", "open", "open"]);
 }

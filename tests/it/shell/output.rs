@@ -1,4 +1,4 @@
-//! The lab's own output: translated for display only, and matched in both the current and the released wording.
+//! The lab's own output is translated for display only.
 
 use crate::support;
 use swarmlab::internals::engine::Duration;
@@ -31,27 +31,6 @@ fn enter(timeline: &mut Timeline, line: &str) -> String {
         }
     };
     chunks.into_iter().map(|chunk| chunk.text).collect()
-}
-
-#[test]
-fn a_scenario_that_matches_the_released_wording_keeps_its_verdict_and_fingerprint() {
-    let scenario = support::parse_scenario(include_str!("wording-0.1.0.toml"));
-    let result = scenario.run(&RunOptions::default());
-    assert_eq!(support::run_failures(&scenario, &result), [""; 0]);
-    assert!(result.measured[0].took().is_some());
-    assert_eq!(support::fingerprint(result.session.world()), "2aa5dd77d7431c09");
-    assert!(result.printed.iter().any(|printed| printed.chunk.text.starts_with("5 requests, 5 succeeded, 0 failed\n")));
-}
-
-#[test]
-fn an_output_check_fails_only_if_neither_wording_matches() {
-    let mut text = "format = 1\nname = 'load'\nduration = '5s'\n[cluster]\nmanagers = 1\n".to_owned();
-    text += "[[step]]\nat = '0s'\nrun = 'load http://m1:80/ rate=2/s for=1s'\n";
-    for pattern in [" 2 failed", " 2 not", " 0 failed", " 0 not"] {
-        text += &format!("[[output]]\nstep = 1\nmatches = '{pattern}'\n");
-    }
-    let result = support::parse_scenario(&text).run(&RunOptions::default());
-    assert_eq!(result.outputs.iter().map(Vec::is_empty).collect::<Vec<_>>(), [true, true, false, false]);
 }
 
 #[test]

@@ -226,32 +226,6 @@ fn the_summary_of_a_load_is_short_and_keeps_its_counts() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn checks_of_earlier_releases_still_match_single_links_and_backends() {
-    let sandbox = Sandbox::empty("links-wording");
-    let scenario = r#"
-format = 1
-name = "earlier"
-duration = "5m"
-cluster = { managers = 3, workers = 1 }
-step = [
-  { at = "0s", name = "load", run = "docker service create -q --name web --replicas 20 -p 80:80 nginx; wait 5s; load http://m1 rate=20/s for=1s" },
-  { at = "1m", name = "loss", run = "link m1 w1 loss=2%; why" },
-  { at = "2m", name = "cut", run = "partition m3 | m1 m2 w1; wait 1m; why" },
-]
-output = [
-  { step = "load", contains = "web.17 on" },
-  { step = "loss", contains = "from w1 to m1" },
-  { step = "cut", contains = ["from m3 to m1", "m3 is unreachable"] },
-]
-"#;
-    sandbox.write("earlier.toml", scenario);
-    sandbox.ok("run earlier.toml", "");
-    sandbox.edit("earlier.toml", "from m3 to m1", "from m2 to m1");
-    assert_eq!(sandbox.run("run earlier.toml", "").status, Some(1));
-}
-
-#[test]
 fn a_rule_of_ufw_is_not_explained_as_a_fault_that_somebody_injected() {
     let mut lab = Lab::new(1, 1);
     lab.run("docker service create -q --name web -p 80:80 --constraint node.hostname==w1 nginx").unwrap();

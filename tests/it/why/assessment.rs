@@ -1,4 +1,4 @@
-//! The assessment over time, in the HTML report, and in the wording of the release before it.
+//! The assessment over time, and in the HTML report.
 
 use super::harness::WhyHarness;
 use crate::support::sandbox::Sandbox;
@@ -56,27 +56,6 @@ fn a_report_assesses_the_swarm_at_the_failure_and_at_the_end() {
     assert!(report.contains(r#""bad">Services"#) && report.contains(r#""good">Control plane"#), "{report}");
     assert_eq!(levels, ["down", "at-risk"]);
     assert!(report.contains("log line is: &lt;b&gt;") && report.contains("2 of 3 managers"), "{report}");
-}
-
-#[test]
-fn a_scenario_can_match_the_printed_facts_in_the_words_of_dde44de_and_f45fd38() {
-    let scenario = parse_scenario(
-        r#"
-        format = 1
-        name = "released"
-        duration = "3m"
-        cluster = { managers = 3, workers = 1 }
-        step = [
-            { name = "stop", at = "10s", run = "kill m3 daemon; wait 30s; why quorum" },
-            { name = "cluster", at = "1m", run = "why" },
-        ]
-        output = [
-            { step = "stop", contains = ["The quorum holds with 2 of 3 managers (2 needed)."] },
-            { step = "cluster", contains = ["Quorum: 2 of 3 managers reachable, 2 needed."] },
-        ]
-        "#,
-    );
-    assert_eq!(run_failures(&scenario, &scenario.run(&RunOptions::default())), [""; 0]);
 }
 
 #[test]

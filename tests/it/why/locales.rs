@@ -1,4 +1,4 @@
-//! Translations, and scenarios that match on the wording of release 0.1.0.
+//! Translations.
 
 use super::harness::WhyHarness;
 use crate::support::{ProcessOutput, parse_scenario, program, run_failures, snapshot_settings};
@@ -50,36 +50,6 @@ fn timeline_and_subcommand_answer_in_the_chosen_locale() {
     let (mut timeline, _) = Timeline::replay(&session.recording()).expect("the recording replays");
     timeline.set_locale(russian());
     assert_eq!(timeline.why("w1"), Ok(expected));
-}
-
-#[test]
-fn scenario_can_match_the_released_wording_and_line_breaks() {
-    let scenario = parse_scenario(&format!(
-        r#"
-        format = 1
-        name = "legacy"
-        ties = "natural"
-        duration = "1m"
-        cluster = {{ managers = 1, workers = 2 }}
-
-        [[step]]
-        name = "ask"
-        at = "0s"
-        on = "m1"
-        run = "{SCRIPT}; why web.2 --events; why request --events"
-
-        [[output]]
-        step = "ask"
-        contains = [
-            "web.2 is running on w2, should be running\n",
-            "because w1 is believed down (heartbeat failure: the managers\n",
-            "because the fault `kill w1` (typed at m1)\n",
-            "all passed  rank 1: chosen\n",
-            "takes it on port 80; for its program it comes from",
-        ]
-        "#
-    ));
-    assert_eq!(run_failures(&scenario, &scenario.run(&RunOptions::default())), [""; 0]);
 }
 
 #[test]

@@ -1,6 +1,4 @@
 //! Renders the lines of an explanation in one language, with a time column, aligned tables and word wrap.
-//!
-//! The legacy locale also keeps the line breaks of release 0.1.0, because a scenario may match on a whole line.
 
 use crate::engine::Time;
 use crate::i18n::{Locale, Text, aligned};
@@ -34,37 +32,22 @@ impl fmt::Display for Explanation {
 }
 
 fn render(lines: &[Line], locale: Locale, width: usize) -> String {
-    let legacy = locale == Locale::LEGACY;
     let timed = |at: Option<Time>, text| {
         paragraph(&format!("  {:>12}  ", at.map(|at| at.to_string()).unwrap_or_default()), text, locale, width)
     };
     let rendered = lines.iter().map(|line| match line {
-        Line::Heading(text) if legacy => text.render(locale) + "\n",
         Line::Note(text) | Line::Heading(text) => paragraph("", text, locale, width),
         Line::Verdicts { verdicts, .. } => verdicts.iter().map(|text| paragraph("", text, locale, width)).collect(),
         Line::Detail(text) => paragraph("  ", text, locale, width),
         Line::Quote(text) => paragraph("    | ", text, locale, width),
-        Line::Command(line) if locale == BEFORE_MERGED_BOOTS => format!("    {}\n", with_boots_apart(line)),
         Line::Command(line) => format!("    {line}\n"),
         Line::Link { at, text } => timed(Some(*at), text),
         Line::Aside { at, text } => timed(*at, text),
-        Line::Path(rows) if legacy => indented(&Text::table(rows.clone()).render(locale)),
         Line::Table(rows) | Line::Path(rows) => table(rows, locale, width),
-        Line::Indented(lines) => indented(&render(lines, locale, if legacy { width } else { width - 2 })),
+        Line::Indented(lines) => indented(&render(lines, locale, width - 2)),
         Line::Blank => "\n".to_owned(),
     });
     rendered.collect()
-}
-
-const BEFORE_MERGED_BOOTS: Locale = Locale::of_release("en-2a8c478");
-
-/// Writes `boot m2 m3` as `boot m2; boot m3`, which checks of that wording expect.
-fn with_boots_apart(line: &str) -> String {
-    let commands = line.split("; ").map(|command| match command.strip_prefix("boot ") {
-        Some(hosts) => format!("boot {}", hosts.replace(' ', "; boot ")),
-        None => command.to_owned(),
-    });
-    Vec::from_iter(commands).join("; ")
 }
 
 fn indented(text: &str) -> String {
@@ -73,11 +56,7 @@ fn indented(text: &str) -> String {
 
 /// Wraps text with a hanging indent. A command in backticks is never split, so that it can be copied.
 fn paragraph(margin: &str, text: &Text, locale: Locale, width: usize) -> String {
-    let (text, legacy) = (text.render(locale), locale == Locale::LEGACY);
-    if legacy && (text.contains("$ ") || text.contains('\n')) {
-        return format!("{margin}{text}\n");
-    }
-    let text = if legacy { text.replace(" at ", "\u{a0}at\u{a0}") } else { text };
+    let text = text.render(locale);
     let mut quoted = false;
     let words = text.split(|letter| {
         quoted ^= letter == '`';
@@ -86,9 +65,9 @@ fn paragraph(margin: &str, text: &Text, locale: Locale, width: usize) -> String 
     let hanging = margin.len() + 2;
     let (mut out, mut column) = (margin.to_owned(), margin.len());
     for (index, word) in words.enumerate() {
-        let needed = if legacy { word.split(' ').next().unwrap_or(word).width() } else { word.width() };
+        let needed = word.width();
         // Do not break before a command that is too long for any line.
-        let can_fit = legacy || hanging + needed <= width || !word.contains('`');
+        let can_fit = hanging + needed <= width || !word.contains('`');
         if index > 0 && column + 1 + needed > width && can_fit {
             out += &format!("\n{:hanging$}", "");
             column = hanging;

@@ -147,7 +147,6 @@ fn with_finding(
     let only_names_host = finding.lead.as_ref().is_some_and(|lead| message_id(lead) == "cause_task_on_node");
     let is_about_hosts = only_names_host || matches!(entry.topic, Topic::Quorum | Topic::Node);
     if finding.is("cause_partition") && is_about_hosts && cx.leader.is_some() {
-        finding.cause = t!(reworded, shown = finding.cause, earlier = finding.summary());
         finding.lead = None;
     }
     has_more |= finding.alternative.take_if(|alternative| only_looks(cx, alternative)).is_some();

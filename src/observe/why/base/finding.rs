@@ -4,14 +4,11 @@ use super::context::Context;
 use super::explanation::Line;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
-use crate::observe::faults::{ActiveFault, FaultId, FaultKind, LinkSet};
+use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
 use crate::swarm::object::Service;
-use crate::swarm::world::Host;
 
 /// Maximum number of characters that are quoted from a line.
 const MAX_QUOTED: usize = 300;
-/// Maximum number of links of a finding that keep the sentence of earlier releases.
-const MAX_SENTENCES: usize = 64;
 
 /// How serious a finding is, most serious first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -290,14 +287,12 @@ impl Finding {
 /// The cause of a finding, for all its hosts.
 fn cause_for_all_hosts(finding: &Finding) -> Text {
     let others = finding.other_hosts.iter().map(|(name, _)| name.clone());
-    let causes = finding.other_hosts.iter().map(|(_, cause)| cause);
-    let each = Text::join(std::iter::once(&finding.cause).chain(causes), "\n");
     match argument(&finding.cause, "node") {
         _ if finding.other_hosts.is_empty() => finding.cause.clone(),
         Some(first) if finding.is("cause_powered_off") => {
-            t!(cause_hosts_off, each, nodes = some_of(std::iter::once(first.to_string()).chain(others)))
+            t!(cause_hosts_off, nodes = some_of(std::iter::once(first.to_string()).chain(others)))
         }
-        _ => Text::join([&finding.cause, &t!(answer_same_on_hosts, each, nodes = some_of(others))], " "),
+        _ => Text::join([&finding.cause, &t!(answer_same_on_hosts, nodes = some_of(others))], " "),
     }
 }
 
@@ -341,12 +336,3 @@ pub(in crate::observe::why) fn some_texts(names: &[Text]) -> Text {
     }
 }
 
-/// A sentence for each link, the lower host first. Checks that were written for earlier releases match those.
-pub(in crate::observe::why) fn link_sentences(
-    cx: &Context<'_>,
-    links: &LinkSet,
-    sentence: impl Fn(&Host, &Host) -> Text,
-) -> Text {
-    let pairs = links.pairs(cx.world.hosts().len()).into_iter().take(MAX_SENTENCES);
-    Text::join(pairs.map(|(a, b)| sentence(cx.world.host(a.min(b)), cx.world.host(a.max(b)))), "\n")
-}

@@ -1,12 +1,10 @@
 //! A partition of a swarm: its sides, the one with the quorum, and where commands still work.
 
 use super::context::Context;
-use super::finding::{Finding, link_sentences, some_of};
+use super::finding::{Finding, some_of};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
-use crate::observe::faults::LinkSet;
 use crate::observe::topology::{Topology, side_name};
-use crate::swarm::world::Host;
 
 /// Maximum number of sides that are described.
 const MAX_SIDES: usize = 4;
@@ -50,8 +48,7 @@ impl Partition {
             sentences.push(t!(partition_no_majority));
         }
         let sides = Text::join(sentences, " ");
-        let each = link_sentences(cx, &LinkSet::Between(topology.sides.clone()), both_directions);
-        let cause = t!(cause_partition, each, count, sides);
+        let cause = t!(cause_partition, count, sides);
         Some(Self { topology, majority, sides, cause })
     }
 
@@ -76,11 +73,6 @@ impl Partition {
         let hosts = some_of(self.topology.sides[side].iter().map(|host| cx.name(*host)));
         t!(partition_headline, side = side_name(side), hosts)
     }
-}
-
-fn both_directions(one: &Host, other: &Host) -> Text {
-    let directions = [(one, other), (other, one)];
-    Text::join(directions.map(|(from, to)| t!(cause_link_down, from = from.name, to = to.name)), "\n")
 }
 
 /// Where to type instead, if the network keeps the prompt's host from a leader that other managers reach.

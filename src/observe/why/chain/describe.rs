@@ -295,22 +295,18 @@ impl History<'_> {
 
     /// Describes an injected fault or repair.
     pub(super) fn describe_fault(&self, at: usize, command: &str) -> Text {
-        let injection = match self.fault_role(at) {
-            Some(FaultRole::Repair) => t!(why_repair, command),
-            _ => t!(why_fault, command),
-        };
         let env = &self.world.env;
         let is_flap = matches!(self.cause(at).and_then(|cause| self.fault(cause)), Some(Fault::LinkFlaps { .. }));
-        let shown = match (self.private_fault(at), self.fault(at)) {
+        match (self.private_fault(at), self.fault(at)) {
             (Some(&PrivateFault::Firewall { host, port, is_closed }), _) => {
                 t!(why_firewall_rule, node = env.name(host), port, is_closed)
             }
             (_, Some(&Fault::LinkDown { a, b, down })) if is_flap => {
                 t!(why_flap, a = env.name(a), b = env.name(b), down)
             }
-            _ => return injection,
-        };
-        t!(reworded, shown, earlier = injection)
+            _ if self.fault_role(at) == Some(FaultRole::Repair) => t!(why_repair, command),
+            _ => t!(why_fault, command),
+        }
     }
 
     /// The reason for a start request, based on why the task was held back at its creation.

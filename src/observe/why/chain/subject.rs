@@ -412,13 +412,12 @@ impl Subject {
             }
             Self::Leader => {
                 let raft = view.raft();
-                let leads = t!(why_leader, node = raft.leader);
                 Explanation::from(if raft.leader.is_empty() {
                     t!(why_no_leader)
                 } else if world.followers(&world.raft_members()).is_empty() {
-                    t!(reworded, shown = t!(why_stale_leader, node = raft.leader), earlier = leads)
+                    t!(why_stale_leader, node = raft.leader)
                 } else {
-                    leads
+                    t!(why_leader, node = raft.leader)
                 })
             }
         }

@@ -1,4 +1,4 @@
-//! Matches output in the permitted wordings, and collects the notes of a finished run.
+//! Collects the notes of a finished run.
 
 use super::Runner;
 use crate::predicate::BlindSpotKind;
@@ -6,30 +6,10 @@ use crate::scenario::run::evidence::Review;
 use crate::scenario::run::notes::Note;
 use crate::scenario::run::releases::{Intent, Judgement, Reruns, Update};
 use crate::scenario::warning::WarningKind;
-use crate::scenario::{ExpectationOutcome, Judge, Scenario, StepRun, When};
-use crate::session::{Marker, Session, Transcript, Wording};
+use crate::scenario::{ExpectationOutcome, Judge, Scenario, When};
+use crate::session::Session;
 
 impl Runner<'_> {
-    /// The wordings in which a step's output may be matched.
-    pub(super) fn wording(&self, session: &Session, step: usize) -> Wording {
-        if Marker::CurrentWording.is_in(&self.steps[step].run) { Wording::Current } else { session.wording() }
-    }
-
-    /// Shows a finished run of a step to the measures that wait for one.
-    pub(super) fn measure_step(&mut self, session: &Session, run: &StepRun<'_>, output: &Transcript) {
-        for index in 0..self.gauges.len() {
-            let mut renderings = output.reworded(self.wording(session, run.step).fallbacks());
-            let tracked = &mut self.gauges[index];
-            tracked.gauge.ran(run);
-            while tracked.gauge.awaits_step(run.step)
-                && let Some((_, earlier)) = renderings.next()
-            {
-                tracked.gauge.ran(&StepRun { output: &earlier, ..*run });
-                tracked.matched_earlier_wording = !tracked.gauge.awaits_step(run.step);
-            }
-        }
-    }
-
     /// In strict mode, an `always` that ends unknown is inconclusive. Otherwise it passes with the warning `no_data`.
     pub(in crate::scenario::run) fn withhold_unseen(&self, plan: &Scenario, outcomes: &mut [ExpectationOutcome]) {
         if !plan.strict || plan.accepted.contains(&WarningKind::NoData) {
@@ -82,7 +62,6 @@ impl Runner<'_> {
         outcomes: &[ExpectationOutcome],
     ) -> Vec<Note> {
         let mut notes = self.unknown_times(plan, session, outcomes);
-        notes.extend(self.earlier_wordings(plan, session));
         for (index, expectation) in plan.expectations.iter().enumerate() {
             if outcomes[index] == ExpectationOutcome::Held
                 && let Some(at) = self.evidence[index].overlooked_at(BlindSpotKind::ExactCount)
@@ -116,27 +95,4 @@ impl Runner<'_> {
         notes
     }
 
-    fn earlier_wordings(&self, plan: &Scenario, session: &Session) -> Vec<Note> {
-        let mut notes = Vec::new();
-        for (index, check) in plan.outputs.iter().enumerate() {
-            let printed = &self.checked_output[&check.step.index].text;
-            if !check.rules.iter().all(|rule| rule.fits(printed)) && self.check_output(session, check).is_empty() {
-                let subject = format!("the output check of step {}", check.step.shown);
-                notes.push(Note::earlier_wording(subject, plan.lines.outputs.get(index).copied()));
-            }
-        }
-        for (measure, tracked) in plan.measures.iter().zip(&self.gauges) {
-            if tracked.matched_earlier_wording {
-                notes
-                    .push(Note::earlier_wording(measure.name.clone(), plan.lines.measures.get(&measure.name).copied()));
-            }
-        }
-        for (step, terminal) in self.terminals.iter().enumerate().take(plan.steps.len()) {
-            if terminal.is_some_and(|terminal| session.matched_earlier_wording(terminal)) {
-                let subject = format!("a filter in step {}", step + 1);
-                notes.push(Note::earlier_wording(subject, plan.lines.steps.get(step).copied()));
-            }
-        }
-        notes
-    }
 }

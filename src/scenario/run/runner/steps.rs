@@ -7,7 +7,7 @@ use crate::scenario::run::Printed;
 use crate::scenario::run::arrivals::DueCommand;
 use crate::scenario::run::audit::StepAudit;
 use crate::scenario::run::retry::{Attempt, Decision, Interruption, Retry};
-use crate::session::{FailedCommand, PreparedLine, Session, Transcript};
+use crate::session::{FailedCommand, PreparedLine, Session};
 
 /// A running step.
 pub(in crate::scenario::run) struct ActiveStep {
@@ -18,7 +18,7 @@ pub(in crate::scenario::run) struct ActiveStep {
     started: Time,
     /// The length of `printed` when this run started.
     first_output: usize,
-    output: Transcript,
+    output: String,
     /// The first command of a step that started before this one's first output was collected.
     successor: Option<EventId>,
 }
@@ -76,7 +76,7 @@ impl Runner<'_> {
             number,
             started,
             first_output: first,
-            output: Transcript::default(),
+            output: String::new(),
             successor: None,
         });
     }
@@ -115,9 +115,9 @@ impl Runner<'_> {
             for (index, output) in (first..).zip(outputs) {
                 let chunk = output.chunk;
                 if let Some(transcript) = self.checked_output.get_mut(&step) {
-                    transcript.push(&chunk.text, output.message.clone());
+                    transcript.push_str(&chunk.text);
                 }
-                active.output.push(&chunk.text, output.message);
+                active.output.push_str(&chunk.text);
                 if !chunk.text.is_empty() {
                     let started = &session.terminal(terminal).pipelines;
                     if let Some(next) = started.get(started.partition_point(|start| start.printed <= index)) {
@@ -150,7 +150,7 @@ impl Runner<'_> {
     fn end_attempt(&mut self, session: &Session, mut active: ActiveStep) {
         let StepAudit { step, terminal, .. } = active.audit;
         let now = session.world().now();
-        self.audit.review_status(&mut active.audit, &self.steps[step], session, &active.output.text);
+        self.audit.review_status(&mut active.audit, &self.steps[step], session, &active.output);
         if self.settles {
             self.retries.ended(terminal, now);
             self.schedule_changed = true;
@@ -190,7 +190,7 @@ impl Runner<'_> {
         self.audit.excuse(&mut held.audit, "ran again after the recovery");
         self.terminals[step] = None;
         if let Some(transcript) = self.checked_output.get_mut(&step).filter(|_| self.steps[step].repeat.is_none()) {
-            *transcript = Transcript::default();
+            transcript.clear();
         }
         self.start_step(session, step, held.number, None);
         let Some(active) = self.active.last_mut() else { return };
@@ -218,8 +218,8 @@ impl Runner<'_> {
         if session.background_loads(terminal).next().is_some() {
             self.senders.insert(terminal, (step, number));
         }
-        let run = StepRun { step, begun: started, ended: now, output: &output.text, status };
-        self.measure_step(session, &run, &output);
+        let run = StepRun { step, begun: started, ended: now, output: &output, status };
+        self.gauges.iter_mut().for_each(|tracked| tracked.gauge.ran(&run));
         if self.audit.is_arrival(step) && !session.terminal(terminal).exited {
             self.arrivals.free_steps.insert(step);
         }
@@ -234,7 +234,7 @@ impl Runner<'_> {
             self.schedule.insert((next, step));
             self.schedule_changed = true;
         }
-        let result = (output.text, status);
+        let result = (output, status);
         if self.previous_results[step].as_ref() == Some(&result) {
             self.quiet.push((started, self.steps[step].run.clone()));
             self.commands.repeated.extend(session.terminal(terminal).pipelines.iter().map(|start| start.event));
@@ -250,7 +250,7 @@ impl Runner<'_> {
         for (terminal, (step, number)) in &self.senders {
             for output in session.take_messages(*terminal) {
                 if let Some(transcript) = self.checked_output.get_mut(step) {
-                    transcript.push(&output.chunk.text, output.message);
+                    transcript.push_str(&output.chunk.text);
                 }
                 self.printed.push(Printed { at, step: *number, chunk: output.chunk, again: false });
             }

@@ -43,6 +43,12 @@ fn attempts_of_f45fd38_keep_their_grades() {
 
 #[test]
 #[ignore = "slow"]
+fn attempts_at_revisions_whose_phrases_were_replaced_keep_their_grades() {
+    assert_grades_are_kept("revisions");
+}
+
+#[test]
+#[ignore = "slow"]
 fn an_attempt_at_recovery_passes_only_with_the_rules_of_its_model() {
     let sandbox = attempts("dde44de", "rules");
     assert!(grade(&sandbox, "incident-forced-cluster").starts_with("passed"));

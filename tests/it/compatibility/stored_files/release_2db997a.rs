@@ -140,7 +140,7 @@ fn scenarios_keep_their_verdicts_notes_and_json_keys() {
     let sandbox = fixtures("scenarios");
     let is_stable = |key: &str| STABLE.contains(&key) || ["kind", "line"].contains(&key);
     let seeds = if full_run() { 50 } else { 2 };
-    for name in ["settled", "blocking", "memory", "wording"] {
+    for name in ["settled", "blocking", "memory"] {
         sandbox.ok(&format!("run scenarios/{name}.toml --json run-{name}.json"), "");
         assert_report(&sandbox, &format!("run-{name}.json"), &is_stable);
         sandbox.ok(&format!("sweep scenarios/{name}.toml --seeds 1..{seeds}"), "");
@@ -150,6 +150,8 @@ fn scenarios_keep_their_verdicts_notes_and_json_keys() {
         "settled.min.toml",
         "blocking.toml --set policy.blocking=false",
         "memory.toml --set policy.score=node.memory",
+        // It tests the fallback to earlier wordings, which is gone.
+        "wording.toml",
         "wording.toml --set wording=current --json run-current.json",
     ] {
         assert_eq!(sandbox.run(&format!("run -q scenarios/{failing}"), "").status, Some(1), "{failing}");

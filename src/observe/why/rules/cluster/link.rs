@@ -1,12 +1,11 @@
 //! Rules about the links between the nodes of a swarm. Links that have the same fault share one finding.
 
 use super::node;
-use crate::i18n::{Text, t};
+use crate::i18n::t;
 use crate::net::{HostId, Quality};
 use crate::observe::faults::{FaultId, FaultKind, LinkSet, PoorLinks};
-use crate::observe::look::percent;
 use crate::observe::why::base::context::Context;
-use crate::observe::why::base::finding::{Finding, Severity, link_sentences};
+use crate::observe::why::base::finding::{Finding, Severity};
 use crate::observe::why::rules::networking::network;
 use crate::swarm::network::DATA_PORT;
 use crate::swarm::world::{DaemonState, Host};
@@ -54,8 +53,7 @@ pub(in crate::observe::why::rules) fn flapping(cx: &Context<'_>, from: &Host, to
 }
 
 fn flaps(cx: &Context<'_>, links: &LinkSet) -> Finding {
-    let each = link_sentences(cx, links, |from, to| t!(one_link_flaps, from = from.name, to = to.name));
-    Finding::error(t!(cause_link_flaps, each, links = links.text(cx.world)))
+    Finding::error(t!(cause_link_flaps, links = links.text(cx.world)))
         .naming([FaultId::Links(FaultKind::Flap, links.clone())])
         .advise(t!(next_heal))
         .run(links.command(cx.world, "flap=off"))
@@ -66,7 +64,7 @@ pub(in crate::observe::why::rules) fn cut(cx: &Context<'_>, from: &Host, to: &Ho
     let fault = cx.faults().iter().find(|fault| fault.kind.is_cut() && fault.id.has_link(from.id, to.id));
     let mut cause = t!(cause_link_down, from = from.name, to = to.name);
     if let Some(fault) = fault.filter(|fault| fault.hosts.len() > 2) {
-        cause = t!(reworded, shown = t!(answer_sentence, text = fault.description), earlier = cause);
+        cause = t!(answer_sentence, text = fault.description);
     }
     let partition = cx.partition().and_then(|partition| partition.between(from.id, to.id));
     let finding = partition.unwrap_or_else(|| Finding::error(cause).advise(t!(next_heal)));
@@ -121,35 +119,18 @@ pub(super) fn delaying_heartbeats(cx: &Context<'_>, host: &Host) -> Option<Findi
 }
 
 pub(in crate::observe::why::rules) fn finding(cx: &Context<'_>, poor: &PoorLinks) -> Finding {
-    let each = link_sentences(cx, &poor.links, |one, other| sentence(cx, one, other));
     let fault = poor.description(cx.world);
     let carries_heartbeats = match &poor.links {
         LinkSet::OfHost(_) => true,
         links => links.hosts().into_iter().any(|host| cx.world.host(host).manages()),
     };
     let finding = match poor.quality(cx.world) {
-        Quality::Dead => Finding::error(t!(cause_dead_link, each, fault)),
+        Quality::Dead => Finding::error(t!(cause_dead_link, fault)),
         quality if quality >= Quality::Unstable && carries_heartbeats => {
-            Finding::warning(t!(cause_poor_link, each, fault))
+            Finding::warning(t!(cause_poor_link, fault))
         }
-        _ => Finding::warning(t!(cause_poor_worker_link, each, fault)),
+        _ => Finding::warning(t!(cause_poor_worker_link, fault)),
     };
     finding.naming([poor.id()]).advise(t!(next_heal)).run(poor.repair(cx.world))
 }
 
-/// All the settings of one link.
-fn sentence(cx: &Context<'_>, one: &Host, other: &Host) -> Text {
-    let net = &cx.world.env.net;
-    let quality = net.quality(one.id, other.id);
-    if quality == Quality::Dead {
-        return t!(one_link_dead, one = one.name, other = other.name);
-    }
-    let link = net.link(one.id, other.id);
-    let mut latency = link.latency.to_string();
-    if link.jitter > net.default_link().jitter {
-        latency += &format!("–{}", link.longest_delay());
-    }
-    let (from, to) = worker_first(one, other);
-    let heartbeats = to.manages() && quality >= Quality::Unstable;
-    t!(one_link_poor, from = from.name, to = to.name, percent = percent(link.loss_per_million), latency, heartbeats)
-}
