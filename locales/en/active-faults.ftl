@@ -84,9 +84,4 @@ trial_control_plane_later = { $serving } The control plane needed { $time }.
 cause_leader_too_slow = { $lead } { $node } commits too late, but its heartbeats prevent an election.
 cause_requests_fail = Requests to { $service } fail on the way.
 cause_requests_slow = Requests to { $service } are slow.
-one_link_flaps = The link between { $from } and { $to } keeps going down and up.
-one_link_dead = The link between { $one } and { $other } has 100% packet loss, so they cannot reach each other.
-one_link_poor = The link from { $from } to { $to } has { $percent }% packet loss and a latency of { $latency }, which { $heartbeats ->
-    [true] can delay heartbeats until a node is marked Down
-   *[false] delays overlay and routing mesh traffic between them
 }.

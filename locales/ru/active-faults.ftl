@@ -75,9 +75,4 @@ trial_control_plane_later = { $serving } Управление — за { $time }
 cause_leader_too_slow = { $lead } { $node } не успевает фиксировать записи, но его heartbeat мешают выборам.
 cause_requests_fail = Запросы к { $service } теряются в пути.
 cause_requests_slow = Запросы к { $service } идут медленно.
-one_link_flaps = Связь между { $from } и { $to } то пропадает, то появляется.
-one_link_dead = На канале между { $one } и { $other } теряются все пакеты.
-one_link_poor = На канале от { $from } к { $to } потери { $percent }% и задержка { $latency }, что задерживает { $heartbeats ->
-    [true] heartbeat
-   *[false] запросы
 }.

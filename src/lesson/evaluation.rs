@@ -12,10 +12,10 @@ use crate::engine::Time;
 use crate::i18n::{self, Locale};
 use crate::observe::{Container, Host, Network, Node, Raft, Root, Service, Task, Text, View};
 use crate::predicate::{Subject, UnmetCondition, Verdict, Watcher};
+use crate::session::CompletedCommand;
 use crate::session::{CommandPattern, Session, TerminalId, is_read_only_line};
 use crate::swarm::world::World;
 use crate::swarm::world::load::RequestStats;
-use crate::session::CompletedCommand;
 use std::borrow::Cow;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -123,7 +123,8 @@ impl View for StepView<'_> {
                 pattern.matches(record, None, success) && assumes(record, phrase)
             };
             counted.is_none_or(|counted| counted.contains(&(first + number)))
-                && (pattern.matches(record, printed, success) || self.assumes_printed.zip(printed).is_some_and(is_assumed))
+                && (pattern.matches(record, printed, success)
+                    || self.assumes_printed.zip(printed).is_some_and(is_assumed))
         }))
     }
     fn latest(&self, words: &str) -> Result<usize, String> {

@@ -12,8 +12,8 @@ use crate::scenario::check;
 use crate::scenario::presentation::Tab;
 use crate::scenario::read::{File, Table};
 use crate::scenario::text::SpannedText;
-use crate::session::lesson_limits::EXTENSIONS;
 use crate::session::Directive;
+use crate::session::lesson_limits::EXTENSIONS;
 use std::sync::Arc;
 
 /// The default of a step's `stable`.

@@ -4,7 +4,7 @@ use super::course::docker_command;
 use super::own_swarm::Founders;
 use super::{Guide, Lesson, Line};
 use crate::session::Timeline;
-use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
+use crate::session::shell::{LabCommand, lab_command, parse_script};
 use crate::shell::syntax::{Command, Kind, List};
 use std::sync::Arc;
 
@@ -22,7 +22,7 @@ fn destination(command: &Command) -> Option<String> {
 fn uses_host(command: &Command) -> bool {
     command.kind != Kind::Raw
         || destination(command).is_some()
-        || matches!(lab_command(command), Some(LabCommand::Verb(Verb::Put { .. })))
+        || matches!(lab_command(command), Some(LabCommand::Put { .. }))
 }
 
 /// Whether the effect of a line depends on the host on which it starts.

@@ -24,7 +24,7 @@ use crate::engine::limits::{MAX_DURATION, MAX_REPLICAS, SCENARIO_FILE_BYTES, STE
 use crate::observe::nearest;
 use crate::predicate::Condition;
 use crate::session::shell::verb::{KillTarget, LEADER, isolated_hosts, mask_substitutions, variables};
-use crate::session::shell::{self, LabCommand, Span, Verb};
+use crate::session::shell::{self, LabCommand, Span};
 use crate::shell::syntax::{Command, Kind, List};
 
 /// Returns the text of a file next to the scenario, or the reason why it cannot be read.
@@ -424,14 +424,14 @@ impl CommandChecker<'_, '_> {
     }
 
     fn check_lab_command(&self, run: &SpannedText, command: &LabCommand, text: &str, span: Span) {
-        if let LabCommand::Each(verbs) = command {
-            for (verb, _) in verbs {
-                self.check_lab_command(run, &LabCommand::Verb(verb.clone()), text, span);
+        if let LabCommand::Each(commands) = command {
+            for (command, _) in commands {
+                self.check_lab_command(run, command, text, span);
             }
             return;
         }
         let command_span = run.range(span.start, span.end);
-        if matches!(command, LabCommand::Verb(verb) if !verb.in_scenarios()) {
+        if !command.in_scenarios() {
             let word = text.split_whitespace().next().unwrap_or("");
             let problem =
                 Problem::new(command_span, format!("the time-travel command `{word}` cannot be used in a scenario"));
@@ -443,12 +443,11 @@ impl CommandChecker<'_, '_> {
         for name in command.hosts() {
             self.check_host_argument(run, name, text, span);
         }
-        let LabCommand::Verb(verb) = command else { return };
-        match verb {
-            Verb::Kill { target: KillTarget::Named(name) } if !is_task(name) => {
+        match command {
+            LabCommand::Kill { target: KillTarget::Named(name) } if !is_task(name) => {
                 self.check_host_argument(run, name, text, span)
             }
-            Verb::WaitUntil { condition, at, .. } => {
+            LabCommand::WaitUntil { condition, at, .. } => {
                 // An error at a variable depends on its value, so it is reported when the step runs.
                 if let Err(error) = Condition::parse(condition)
                     && !variables(condition).any(|span| span.start <= error.span.1 && error.span.0 <= span.end)

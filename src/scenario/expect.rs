@@ -112,8 +112,7 @@ impl OutputCheck {
     /// Describes each mismatch of the output and exit status.
     pub(super) fn mismatches(&self, output: &str, status: i32) -> Vec<String> {
         let mut mismatches: Vec<String> = Vec::new();
-        for rule in self.rules.iter().filter(|rule| !rule.fits(output))
-        {
+        for rule in self.rules.iter().filter(|rule| !rule.fits(output)) {
             mismatches.push(format!("expected output that {}, got {output:?}", rule.expected()));
         }
         if let Some(expected) = self.status.filter(|expected| *expected != status) {

@@ -190,14 +190,7 @@ impl Session {
     }
 
     /// Logs a command that the shell has run itself.
-    pub(super) fn log_command(
-        &mut self,
-        id: TerminalId,
-        host: HostId,
-        words: &[String],
-        status: i32,
-        output: &str,
-    ) {
+    pub(super) fn log_command(&mut self, id: TerminalId, host: HostId, words: &[String], status: i32, output: &str) {
         // The log keeps thousands of commands, so it must not hold on to huge ones.
         let mut bytes = 0;
         let kept = words.iter().take_while(|word| {

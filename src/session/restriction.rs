@@ -8,7 +8,7 @@
 
 pub(crate) mod lesson_limits;
 
-use super::shell::verb::{LabCommand, Verb, parse_command};
+use super::shell::verb::{LabCommand, parse_command};
 use super::{Directive, Input, Recording, Session, TerminalId, Timeline};
 use crate::i18n::{Text, t};
 
@@ -84,8 +84,8 @@ impl Session {
         let restriction = self.restriction.filter(|_| self.is_restricted())?;
         let name = text.split_whitespace().next().unwrap_or_default();
         match parse_command(text).ok()? {
-            LabCommand::Verb(Verb::Note { .. }) if id == restriction.supervisor => None,
-            LabCommand::Verb(Verb::WaitUntil { condition, .. }) => {
+            LabCommand::Note { .. } if id == restriction.supervisor => None,
+            LabCommand::WaitUntil { condition, .. } => {
                 let is_systemctl = condition == daemon_is_up(self.world.env.name(self.terminals[id.0].host));
                 (!is_systemctl).then(|| refused("wait until"))
             }

@@ -1,6 +1,6 @@
 //! The language of the prompt, scenario steps, lesson solutions and recordings.
 //!
-//! It is the shell of docs/shell.md, extended with lab commands ([`Verb`]).
+//! It is the shell of docs/shell.md, extended with lab commands ([`LabCommand`]).
 //!
 //! ```
 //! use swarmlab::internals::session::shell::check_syntax;
@@ -20,7 +20,6 @@ pub use cursor::{AtCursor, at_cursor};
 pub(crate) use parser::{LAB, grammar, join_lines, lab_command, may_define, parse_earlier_script, syntax_report};
 pub use parser::{check_syntax, parse_script};
 pub(crate) use verb::LabCommand;
-pub use verb::Verb;
 
 /// Whether a text (without its final newline) is complete, valid or not: it has no open quote, substitution or
 /// here-document, and no trailing line continuation.

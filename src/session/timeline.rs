@@ -18,7 +18,7 @@ pub use editing::EditorNotice;
 pub use journal::JournalItem;
 
 use super::replay::{Observed, Script};
-use super::shell::{LabCommand, ShellError, Verb, lab_command, parse_script};
+use super::shell::{LabCommand, ShellError, lab_command, parse_script};
 use super::typing::read_only::may_run_in_past;
 use super::{Export, HostFiles, Marker, Recording, ReplayError, Session, Sides, Stop, Terminal, TerminalId};
 use crate::engine::{Checkpoints, Duration, Time};
@@ -393,11 +393,11 @@ impl Timeline {
             return if may_fork { Ok(EnterOutcome::Asks) } else { Err(TravelError::Past(view.world().now())) };
         }
         match only_verb(&list) {
-            Some(Verb::Wait(duration)) => {
+            Some(LabCommand::Wait(duration)) => {
                 let hint = format!("`seek {}`", view.world().now() + duration - Time::ZERO);
                 return Err(TravelError::Waits { at: view.world().now(), hint });
             }
-            Some(Verb::WaitUntil { .. }) => {
+            Some(LabCommand::WaitUntil { .. }) => {
                 return Err(TravelError::Waits { at: view.world().now(), hint: "`seek TIME`".into() });
             }
             _ => {}
@@ -490,14 +490,13 @@ fn checkpoint_if_due(checkpoints: &mut Checkpoints<Session>, session: &Session) 
 }
 
 /// Returns the command if the line is a single `undo`, `fork` or `seek`.
-fn travel_verb(list: &List) -> Option<Verb> {
-    only_verb(list).filter(|verb| matches!(verb, Verb::Undo | Verb::Fork | Verb::Seek { .. }))
+fn travel_verb(list: &List) -> Option<LabCommand> {
+    only_verb(list).filter(|verb| matches!(verb, LabCommand::Undo | LabCommand::Fork | LabCommand::Seek { .. }))
 }
 
-/// Returns the released lab command that makes up the line, if any.
-fn only_verb(list: &List) -> Option<Verb> {
+/// Returns the lab command that makes up the line, if any.
+fn only_verb(list: &List) -> Option<LabCommand> {
     let [chain] = list.items.as_slice() else { return None };
     let [pipeline] = chain.pipelines.as_slice() else { return None };
-    let LabCommand::Verb(verb) = lab_command(pipeline.commands.first()?)? else { return None };
-    Some(verb)
+    lab_command(pipeline.commands.first()?)
 }

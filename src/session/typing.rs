@@ -32,12 +32,9 @@ impl Session {
     /// Like [`Self::type_lines`], for lines whose syntax has been checked.
     pub(crate) fn submit(&mut self, id: TerminalId, text: &str) {
         match Directive::parse(text) {
-            Some(
-                Directive::Restrict
-                | Directive::Rules(_)
-                | Directive::ParsedMatching
-                | Directive::Extensions(_),
-            ) => self.start_lines(id, &Marker::PlainNote.append_to(text), None),
+            Some(Directive::Restrict | Directive::Rules(_) | Directive::ParsedMatching | Directive::Extensions(_)) => {
+                self.start_lines(id, &Marker::PlainNote.append_to(text), None)
+            }
             _ if Handover::parse(text).is_some() => self.start_lines(id, &Marker::PlainNote.append_to(text), None),
             None if self.replays_earlier_links || Marker::EarlierLinks.is_in(text) => {
                 self.start_lines(id, &Marker::CurrentLinks.append_to(text), None);

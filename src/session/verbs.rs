@@ -16,7 +16,7 @@ use super::files::saves::Save;
 use super::host::{Context, ssh};
 use super::interpreter::{POLL, POLL_EVERY};
 use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, RegistryState, help_text};
-use super::shell::verb::{LabCommand, RequestOptions, Verb, parse_command, parse_with_one_name};
+use super::shell::verb::{ImageChange, LabCommand, parse_command, parse_with_one_name};
 use super::terminal::Process;
 use super::timeline::NOW;
 use super::{Directive, Mark, Session, TerminalId};
@@ -28,6 +28,7 @@ use crate::observe::{Root, View, WorldView, look, reach};
 use crate::predicate::{Condition, Verdict, Watcher};
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::ContainerId;
+use crate::swarm::world::event::ClientId;
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{AnyFault, DaemonState, Fault, PrivateFault, SWARM_PORT};
 use std::sync::Arc;
@@ -50,28 +51,8 @@ impl Session {
     pub(super) fn execute_verb(&mut self, id: TerminalId, text: &str) {
         let parse = if self.world.env.rules.faults_take_several_names { parse_command } else { parse_with_one_name };
         let result = match parse(text) {
-            Ok(LabCommand::Each(verbs)) => self.run_each(id, &verbs).map(|()| None),
-            Ok(LabCommand::Links(groups, change)) => self.change_links(id, &groups, &change, text),
-            Ok(LabCommand::ClockOk(host)) => self.restore_clock(id, &host, text),
-            Ok(LabCommand::DiskExhausted(host)) => {
-                self.host(&host).and_then(|host| self.inject(id, PrivateFault::DiskExhausted(host), text))
-            }
-            Ok(LabCommand::HealAll) => self.heal_all(id, text),
-            Ok(LabCommand::Autoscale(command)) => self.run_autoscale(id, command).map(|text| Some(text.line())),
-            Ok(LabCommand::Verb(verb)) => self.verb(id, &verb, text),
-            Ok(LabCommand::Request(verb, options)) => self.send_requests(id, &verb, &options).map(|()| None),
-            Ok(LabCommand::Image(verb, keys)) => {
-                self.verb(id, &verb, text).inspect(|_| self.set_server_keys(&verb, &keys))
-            }
-            Ok(LabCommand::Background(command)) => return self.run_background(id, &command),
             Ok(LabCommand::Ssh(destination)) => return ssh::run(&mut Context::new(self, id), &[&destination], None),
-            Ok(LabCommand::Scheduling(command)) => Ok(Some(self.run_scheduling(id, command, text).line())),
-            Ok(LabCommand::Export { path, local }) => self.export_file(id, &path, &local).map(|()| None),
-            Ok(LabCommand::Heartbeats(skip)) => {
-                self.skip_idle_rounds(skip);
-                self.note_write(id);
-                Ok(Some(if skip { t!(heartbeats_skipped) } else { t!(heartbeats_simulated) }.line()))
-            }
+            Ok(command) => self.run_lab_command(id, &command, text),
             Err(error) => Err(Text::join([error.summary(), text.into()], ": ")),
         };
         match result {
@@ -86,16 +67,17 @@ impl Session {
     }
 
     /// Runs a command for each of its names, or for none if one is unknown: `kill w1 deamon` must not cut the power.
-    fn run_each(&mut self, id: TerminalId, verbs: &[(Verb, String)]) -> Result<(), Text> {
+    fn run_each(&mut self, id: TerminalId, verbs: &[(LabCommand, String)]) -> Result<(), Text> {
         for (verb, _) in verbs {
             self.hosts(&verb.hosts())?;
-            if let Verb::Kill { target: KillTarget::Named(name) } = verb
+            if let LabCommand::Kill { target: KillTarget::Named(name) } = verb
                 && self.world.host_named(name).is_none()
             {
                 self.container_to_kill(name)?;
             }
         }
-        let errors: Vec<Text> = verbs.iter().filter_map(|(verb, text)| self.verb(id, verb, text).err()).collect();
+        let errors: Vec<Text> =
+            verbs.iter().filter_map(|(verb, text)| self.run_lab_command(id, verb, text).err()).collect();
         if errors.is_empty() { Ok(()) } else { Err(Text::join(errors, "; ")) }
     }
 
@@ -214,9 +196,28 @@ impl Session {
         Ok(None)
     }
 
-    pub(super) fn verb(&mut self, id: TerminalId, verb: &Verb, text: &str) -> Result<Option<Text>, Text> {
-        let fault = match verb {
-            Verb::On { host } => {
+    /// Returns what the command prints.
+    pub(super) fn run_lab_command(
+        &mut self,
+        id: TerminalId,
+        command: &LabCommand,
+        text: &str,
+    ) -> Result<Option<Text>, Text> {
+        let fault = match command {
+            LabCommand::Each(commands) => return self.run_each(id, commands).map(|()| None),
+            LabCommand::HealAll => return self.heal_all(id, text),
+            LabCommand::Autoscale(command) => {
+                return self.run_autoscale(id, command.clone()).map(|text| Some(text.line()));
+            }
+            LabCommand::Scheduling(command) => return Ok(Some(self.run_scheduling(id, command.clone(), text).line())),
+            LabCommand::Export { path, local } => return self.export_file(id, path, local).map(|()| None),
+            LabCommand::Heartbeats(skip) => {
+                self.skip_idle_rounds(*skip);
+                self.note_write(id);
+                return Ok(Some(if *skip { t!(heartbeats_skipped) } else { t!(heartbeats_simulated) }.line()));
+            }
+            LabCommand::Ssh(_) => unreachable!("`ssh` sets its own status"),
+            LabCommand::On { host } => {
                 let home = self.home();
                 let host = self.host(host)?;
                 let terminal = &mut self.terminals[id.0];
@@ -227,14 +228,14 @@ impl Session {
                 (terminal.host, terminal.dir) = (host, home.to_owned());
                 return Ok(None);
             }
-            Verb::Wait(duration) => {
+            LabCommand::Wait(duration) => {
                 if *duration > self.remaining_time() {
                     return Err(self.wait_too_long_error());
                 }
                 self.pass_time(id, *duration);
                 return Ok(None);
             }
-            Verb::WaitUntil { condition, limit, .. } => {
+            LabCommand::WaitUntil { condition, limit, .. } => {
                 if self.repeat_wait(id) {
                     return Ok(None);
                 }
@@ -258,70 +259,71 @@ impl Session {
                 self.terminals[id.0].process = Some(Process::Until { watcher, deadline, client });
                 return Ok(None);
             }
-            Verb::Kill { target: KillTarget::Named(name) } => match self.world.host_named(name) {
+            LabCommand::Kill { target: KillTarget::Named(name) } => match self.world.host_named(name) {
                 Some(host) => Fault::PowerCut(host),
                 None => {
                     let (host, container) = self.container_to_kill(name)?;
                     Fault::Crash { host, container, code: 137 }
                 }
             },
-            Verb::Kill { target: KillTarget::Daemon(host) } => Fault::KillDaemon(self.host(host)?),
-            Verb::Boot { host, daemon } => {
+            LabCommand::Kill { target: KillTarget::Daemon(host) } => Fault::KillDaemon(self.host(host)?),
+            LabCommand::Boot { host, daemon } => {
                 let id = self.host(host)?;
                 if *daemon && self.world.host(id).daemon == DaemonState::Off {
                     return Err(t!(verb_boot_daemon_off, host));
                 }
                 Fault::Boot(id)
             }
-            Verb::Stop { host, daemon: true } => Fault::StopDaemon(self.host(host)?),
-            Verb::Stop { host, daemon: false } => Fault::StopHost(self.host(host)?),
-            Verb::Pause { host } => Fault::Pause(self.host(host)?),
-            Verb::Resume { host } => Fault::Resume(self.host(host)?),
-            Verb::Crash { task, exit } => {
+            LabCommand::Stop { host, daemon: true } => Fault::StopDaemon(self.host(host)?),
+            LabCommand::Stop { host, daemon: false } => Fault::StopHost(self.host(host)?),
+            LabCommand::Pause { host } => Fault::Pause(self.host(host)?),
+            LabCommand::Resume { host } => Fault::Resume(self.host(host)?),
+            LabCommand::Crash { task, exit } => {
                 let (host, container) = self.container(task)?;
                 let default_code =
                     self.world.host(host).engine.containers[&container].program.ends.map_or(1, |ending| ending.code);
                 Fault::Crash { host, container, code: exit.map_or(default_code, i32::from) }
             }
-            Verb::Partition { groups } => {
+            LabCommand::Partition { groups } => {
                 let groups: Vec<_> = groups.iter().map(|group| self.hosts(group)).collect::<Result<_, _>>()?;
                 self.announce_other_sides(id, &groups);
                 Fault::Partition(groups)
             }
-            Verb::Heal { hosts } => return self.heal(id, hosts, text),
-            Verb::Cut { from, to } => Fault::Cut { from: self.host(from)?, to: self.host(to)? },
-            Verb::Block { host, port: SWARM_PORT, out: false } if !self.world.host(self.host(host)?).manages() => {
+            LabCommand::Heal { hosts } => return self.heal(id, hosts, text),
+            LabCommand::Cut { from, to } => Fault::Cut { from: self.host(from)?, to: self.host(to)? },
+            LabCommand::Block { host, port: SWARM_PORT, out: false }
+                if !self.world.host(self.host(host)?).manages() =>
+            {
                 // Workers do not listen on this port, so the rule has no effect.
                 let message = t!(verb_block_worker, port = SWARM_PORT, host);
                 self.terminals[id.0].warn(message);
                 Fault::Block { host: self.host(host)?, port: SWARM_PORT }
             }
-            Verb::Block { host, port, out: false } => Fault::Block { host: self.host(host)?, port: *port },
-            Verb::Block { host, port, out: true } => Fault::BlockOut { host: self.host(host)?, port: *port },
-            Verb::Unblock { host: None, port: None }
+            LabCommand::Block { host, port, out: false } => Fault::Block { host: self.host(host)?, port: *port },
+            LabCommand::Block { host, port, out: true } => Fault::BlockOut { host: self.host(host)?, port: *port },
+            LabCommand::Unblock { host: None, port: None }
                 if self.world.env.net.blocked().chain(self.world.env.net.blocked_out()).next().is_none() =>
             {
                 let message = t!(verb_nothing_to_unblock).line();
                 return self.inject(id, Fault::Unblock(None), text).map(|_| Some(message));
             }
-            Verb::Unblock { host, port: None } => {
+            LabCommand::Unblock { host, port: None } => {
                 Fault::Unblock(host.as_ref().map(|host| self.host(host)).transpose()?)
             }
-            Verb::Unblock { host: Some(host), port: Some(port) } => {
+            LabCommand::Unblock { host: Some(host), port: Some(port) } => {
                 Fault::UnblockPort { host: self.host(host)?, port: *port }
             }
-            Verb::Link { a, b, .. } | Verb::LinkState { a, b, .. } => {
-                let ends = (self.host(a)?, self.host(b)?);
-                self.set_links(id, &[ends], verb, text);
-                return Ok(None);
+            LabCommand::Link { groups, change } => return self.change_links(id, groups, *change, text),
+            LabCommand::Clock { host, change: ClockChange::Ok } => return self.restore_clock(id, host, text),
+            LabCommand::Clock { host, change: ClockChange::Jump(by) } => {
+                Fault::ClockJump { host: self.host(host)?, by: *by }
             }
-            Verb::Clock { host, change: ClockChange::Jump(by) } => Fault::ClockJump { host: self.host(host)?, by: *by },
-            Verb::Clock { host, change: ClockChange::Drift(drift) } => {
+            LabCommand::Clock { host, change: ClockChange::Drift(drift) } => {
                 Fault::ClockDrift { host: self.host(host)?, drift: *drift }
             }
-            Verb::Backup { host, name } => Fault::Backup { host: self.host(host)?, name: name.clone() },
-            Verb::Restore { host, name } => Fault::Restore { host: self.host(host)?, name: name.clone() },
-            Verb::Registry { state, hosts } => Fault::Registry {
+            LabCommand::Backup { host, name } => Fault::Backup { host: self.host(host)?, name: name.clone() },
+            LabCommand::Restore { host, name } => Fault::Restore { host: self.host(host)?, name: name.clone() },
+            LabCommand::Registry { state, hosts } => Fault::Registry {
                 change: match state {
                     RegistryState::Down => RegistryChange::Down,
                     RegistryState::Up => RegistryChange::Up,
@@ -329,11 +331,11 @@ impl Session {
                 },
                 hosts: self.hosts(hosts)?,
             },
-            Verb::Unhealthy { task } => {
+            LabCommand::Unhealthy { task } => {
                 let (host, container) = self.container(task)?;
                 Fault::Unhealthy { host, container }
             }
-            Verb::Disk { host, state } => {
+            LabCommand::Disk { host, state } => {
                 let host = self.host(host)?;
                 match state {
                     DiskState::Slow(latency) if self.world.keeps_disk_full(host) => {
@@ -342,27 +344,15 @@ impl Session {
                     DiskState::Slow(latency) => Fault::Disk { host, latency: *latency },
                     DiskState::Ok => Fault::Disk { host, latency: self.world.env.settings.disk_latency },
                     DiskState::Full => Fault::DiskFull(host),
+                    DiskState::Exhausted => return self.inject(id, PrivateFault::DiskExhausted(host), text),
                 }
             }
-            Verb::Image { image, changes } => {
-                for change in changes {
-                    self.hosts(change.hosts())?;
-                }
-                let catalogue = &self.world.env.catalogue;
-                let before = catalogue.behaviour(image);
-                // Defining an image's behaviour also makes the image exist.
-                let mut behaviour = if catalogue.has(image) { before.clone() } else { Arc::default() };
-                for change in changes {
-                    change.apply(Arc::make_mut(&mut behaviour));
-                    if let Some(is_stated) = change.states_stop() {
-                        Arc::make_mut(&mut self.world.env.catalogue).set_stated_stop(image, is_stated);
-                    }
-                }
-                Fault::Image { reference: image.clone(), behaviour, before }
+            LabCommand::Image { image, changes, server_keys } => {
+                return self.change_image(id, image, changes, server_keys, text);
             }
-            Verb::Hosts => return Ok(Some(self.host_table())),
-            Verb::Note { .. } if self.is_aside => return Err(t!(travel_read_only, at = self.world.now())),
-            Verb::Note { text } => {
+            LabCommand::Hosts => return Ok(Some(self.host_table())),
+            LabCommand::Note { .. } if self.is_aside => return Err(t!(travel_read_only, at = self.world.now())),
+            LabCommand::Note { text } => {
                 // A lesson's checks read the time and are evaluated after each event, so they need a steady supply.
                 if Directive::is_note(text) {
                     self.skip_idle_rounds(false);
@@ -370,49 +360,90 @@ impl Session {
                 self.world.input(TraceEvent::Note { text: text.as_str().into() });
                 return Ok(None);
             }
-            Verb::Help { topic } => {
+            LabCommand::Help { topic } => {
                 let text = help_text(topic.as_deref())?;
                 return Ok(Some(self.restricted_help(topic.as_deref()).unwrap_or(text)));
             }
-            Verb::Look { what: None } => return Ok(Some(look::summary_text(&self.world))),
-            Verb::Look { what: Some(Aspect::Raft) } => return Ok(Some(look::raft_text(&self.world))),
-            Verb::Look { what: Some(Aspect::Net) } => {
+            LabCommand::Look { what: None } => return Ok(Some(look::summary_text(&self.world))),
+            LabCommand::Look { what: Some(Aspect::Raft) } => return Ok(Some(look::raft_text(&self.world))),
+            LabCommand::Look { what: Some(Aspect::Net) } => {
                 return Ok(Some(Text::Joined(
                     vec![look::net_text(&self.world), reach::networks_text(&self.world)],
                     "\n",
                 )));
             }
-            Verb::Look { what: Some(Aspect::Time) } => return Ok(Some(look::time_text(&self.world))),
-            Verb::Why { subject } => {
+            LabCommand::Look { what: Some(Aspect::Time) } => return Ok(Some(look::time_text(&self.world))),
+            LabCommand::Why { subject } => {
                 return self.why_text(id, subject).map(Some);
             }
-            Verb::Mark { name } => {
+            LabCommand::Mark { name } => {
                 self.check_mark(name)?;
                 let mark = Mark { name: name.clone(), at: self.moment(), position: self.position() };
                 Arc::make_mut(&mut self.marks).push(mark);
                 return Ok(None);
             }
-            Verb::Save { file } => {
+            LabCommand::Save { file } => {
                 self.request_save(id, Save::Recording(file.clone()));
                 return Ok(None);
             }
-            Verb::Put { local, path } => {
+            LabCommand::Put { local, path } => {
                 let (local, path) = (local.clone(), path.clone());
                 self.terminals[id.0].process = Some(Process::Put { local, path });
                 return Ok(None);
             }
-            Verb::Undo | Verb::Fork | Verb::Seek { .. } => {
+            LabCommand::Undo | LabCommand::Fork | LabCommand::Seek { .. } => {
                 let name = text.split_whitespace().next().unwrap_or(text);
                 return Err(t!(verb_travel_alone, name));
             }
-            Verb::Open { .. } | Verb::Load { .. } => {
-                return self.send_requests(id, verb, &RequestOptions::default()).map(|()| None);
+            LabCommand::Open { url, times, header } => {
+                return self.browse(id, url, header.as_deref(), *times).map(|()| None);
             }
-            Verb::Unblock { host: None, port: Some(_) } => {
+            LabCommand::Load(command) if command.options.background => {
+                return self.start_job(id, command).map(|()| None);
+            }
+            LabCommand::Load(command) => {
+                let load = self.start_load(id, command)?;
+                self.terminals[id.0].process = Some(Process::Load { client: ClientId(load), load });
+                return Ok(None);
+            }
+            LabCommand::ListLoads => return Ok(Some(self.job_table(id))),
+            LabCommand::StopLoads(numbers) => return self.stop_jobs(id, numbers).map(|()| None),
+            LabCommand::Unblock { host: None, port: Some(_) } => {
                 return Err(t!(verb_unblock_needs_host));
             }
         };
         self.inject(id, fault, text)
+    }
+
+    fn change_image(
+        &mut self,
+        id: TerminalId,
+        image: &str,
+        changes: &[ImageChange],
+        server_keys: &[(String, String)],
+        text: &str,
+    ) -> Result<Option<Text>, Text> {
+        for change in changes {
+            self.hosts(change.hosts())?;
+        }
+        let catalogue = &self.world.env.catalogue;
+        let before = catalogue.behaviour(image);
+        // Defining an image's behaviour also makes the image exist.
+        let mut behaviour = if catalogue.has(image) { before.clone() } else { Arc::default() };
+        for change in changes {
+            change.apply(Arc::make_mut(&mut behaviour));
+            if let Some(is_stated) = change.states_stop() {
+                Arc::make_mut(&mut self.world.env.catalogue).set_stated_stop(image, is_stated);
+            }
+        }
+        self.inject(id, Fault::Image { reference: image.to_owned(), behaviour, before }, text)?;
+        for (key, value) in server_keys {
+            Arc::make_mut(&mut self.world.env.catalogue).edit_server(image, |server| match key.as_str() {
+                "listens_after" => server.listens_after = value.parse().unwrap_or_default(),
+                _ => _ = server.cpu.set(key, value),
+            });
+        }
+        Ok(None)
     }
 
     /// Passes a local file or terminal input, or the error from reading it, to the waiting command.

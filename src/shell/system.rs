@@ -1,7 +1,7 @@
 //! The boundary of the shell: what it asks of the machine at once ([`System`]) and what takes time ([`Effect`]).
 
-use super::syntax::Pipeline;
 use super::Span;
+use super::syntax::Pipeline;
 use crate::engine::Duration;
 use crate::i18n::Text;
 use std::collections::BTreeMap;

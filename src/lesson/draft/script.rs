@@ -2,7 +2,7 @@
 
 use crate::lesson::saved_file;
 use crate::observe::{View, WorldView};
-use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
+use crate::session::shell::{LabCommand, lab_command, parse_script};
 use crate::session::{EditRequest, Input, Recording, Session, TerminalId};
 use crate::swarm::daemon::image::{familiar, repository};
 use std::collections::BTreeSet;
@@ -46,9 +46,12 @@ impl Script {
                             continue;
                         }
                         match parsed {
-                            Some(LabCommand::Verb(
-                                Verb::Note { .. } | Verb::Mark { .. } | Verb::Save { .. } | Verb::Help { .. },
-                            )) => {}
+                            Some(
+                                LabCommand::Note { .. }
+                                | LabCommand::Mark { .. }
+                                | LabCommand::Save { .. }
+                                | LabCommand::Help { .. },
+                            ) => {}
                             Some(_) => script.commands.push(command),
                             None if matches!(command.as_str(), "exit" | "clear") => {}
                             None => {
@@ -94,7 +97,7 @@ fn commands_of(session: &Session, index: usize, terminal: TerminalId, text: &str
     let mut uploads = uploads.into_iter().map(|(_, content)| content.as_ref().ok());
     let mut commands = Vec::new();
     for command in split(text) {
-        if let Some(LabCommand::Verb(Verb::Put { path, .. })) = only_lab_command(command) {
+        if let Some(LabCommand::Put { path, .. }) = only_lab_command(command) {
             let written = uploads.next().flatten().and_then(|content| saved_file::command(&path, content));
             commands.push(written.unwrap_or_else(|| command.to_owned()));
         } else if command.split_whitespace().find(|word| *word != "sudo").is_some_and(EditRequest::is_editor)

@@ -65,5 +65,4 @@ impl Note {
     pub(super) fn failed_release(service: &str, line: Option<usize>, message: String) -> Self {
         Self { kind: NoteKind::FailedRelease, line, subject: service.into(), message, unknown_for: None }
     }
-
 }

@@ -6,9 +6,10 @@ use crate::scenario::run::RunOptions;
 use crate::scenario::{Scenario, Step, chaos};
 use crate::session::POWER_PROGRAMS;
 use crate::session::shell::verb::{
-    ClockChange, DiskState, KillTarget, LinkChange, LinkState, RegistryState, variables,
+    ClockChange, DiskState, ImageChange, KillTarget, LinkChange, LinkSettings, LinkState, LoadCommand, LoadOptions,
+    RegistryState, variables,
 };
-use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
+use crate::session::shell::{LabCommand, lab_command, parse_script};
 use crate::shell::syntax::{Command, Kind, List};
 use std::collections::BTreeMap;
 
@@ -79,7 +80,7 @@ pub(super) fn actions(plan: &Scenario, seed: u64, steps: &[Step]) -> Vec<Action>
             let effects: Vec<_> = commands.iter().flat_map(|command| effects(command, healthy)).collect();
             let command = if let [only] = commands[..] { lab_command(only) } else { None };
             let role = match command {
-                Some(LabCommand::Verb(Verb::Wait(length))) if !has_variables(commands[0]) => Role::Wait(length),
+                Some(LabCommand::Wait(length)) if !has_variables(commands[0]) => Role::Wait(length),
                 _ if random.contains(&index) => Role::Fault,
                 _ if effects.iter().any(|(change, _)| matches!(change, Change::Breaks | Change::Adjusts)) => {
                     Role::Fault
@@ -151,8 +152,8 @@ fn may_be_delayed(step: &Step, list: &List) -> bool {
         matches!(
             lab_command(command),
             None | Some(
-                LabCommand::Verb(Verb::WaitUntil { .. } | Verb::Load { .. })
-                    | LabCommand::Request(Verb::Load { .. }, _)
+                LabCommand::WaitUntil { .. }
+                    | LabCommand::Load(LoadCommand { options: LoadOptions { background: false, .. }, .. })
             )
         )
     };
@@ -196,7 +197,7 @@ fn has_variables(command: &Command) -> bool {
 
 fn effects(command: &Command, healthy: LinkSpec) -> Vec<(Change, Scope)> {
     if let Some(parsed) = lab_command(command) {
-        let mut effects = parsed.effects(&command.text, healthy);
+        let mut effects = lab_effects(&parsed, healthy);
         if has_variables(command) {
             // Its target and values are known only at run time.
             for (change, scope) in &mut effects {
@@ -230,32 +231,6 @@ fn effects(command: &Command, healthy: LinkSpec) -> Vec<(Change, Scope)> {
     vec![(change, Scope::new())]
 }
 
-impl LabCommand {
-    /// What the command breaks or repairs. `text` is its source.
-    fn effects(&self, text: &str, healthy: LinkSpec) -> Vec<(Change, Scope)> {
-        match self {
-            Self::Verb(verb) | Self::Image(verb, _) => verb_effects(verb, text, healthy),
-            Self::Each(verbs) => verbs.iter().flat_map(|(verb, text)| verb_effects(verb, text, healthy)).collect(),
-            Self::Links(groups, change) => link_effects(groups, change, healthy),
-            Self::ClockOk(host) => repairs(&["clock", "drift"], &[host]),
-            Self::DiskExhausted(host) => {
-                verb_effects(&Verb::Disk { host: host.clone(), state: DiskState::Full }, text, healthy)
-            }
-            Self::HealAll => {
-                let of_hosts = ["power", "pause", "port", "disk", "clock", "drift", "registry"];
-                [repairs(&of_hosts, &[]), repairs(&LINK_FAULTS, &[])].concat()
-            }
-            Self::Request(..)
-            | Self::Background(_)
-            | Self::Ssh(_)
-            | Self::Scheduling(_)
-            | Self::Autoscale(_)
-            | Self::Export { .. }
-            | Self::Heartbeats(_) => Vec::new(),
-        }
-    }
-}
-
 /// The scopes of the faults that `link ... ok` repairs.
 const LINK_FAULTS: [&str; 7] = ["cut", "flap", "latency", "jitter", "loss", "duplicate", "mtu"];
 
@@ -266,7 +241,7 @@ fn repairs(kinds: &[&str], hosts: &[&str]) -> Vec<(Change, Scope)> {
     scopes.map(|scope| (Change::Repairs, scope.collect())).collect()
 }
 
-fn link_effects(groups: &[Vec<String>], change: &LinkChange, healthy: LinkSpec) -> Vec<(Change, Scope)> {
+fn link_effects(groups: &[Vec<String>], change: LinkChange, healthy: LinkSpec) -> Vec<(Change, Scope)> {
     let mut ends = Vec::new();
     if let [only] = groups {
         ends.push([only[0].as_str(), ""]);
@@ -276,32 +251,60 @@ fn link_effects(groups: &[Vec<String>], change: &LinkChange, healthy: LinkSpec) 
             ends.extend(group.iter().map(|host| [host.as_str(), other]));
         }
     }
-    let effects = ends.into_iter().flat_map(|[a, b]| match change {
-        LinkChange::Set(verb) => verb_effects(&verb.with_ends(a, b), "", healthy),
-        LinkChange::Restore => repairs(&LINK_FAULTS, &[a, b]),
-    });
-    effects.collect()
+    ends.into_iter().flat_map(|[a, b]| one_link_effects(a, b, change, healthy)).collect()
 }
 
-fn verb_effects(verb: &Verb, text: &str, healthy: LinkSpec) -> Vec<(Change, Scope)> {
+fn one_link_effects(a: &str, b: &str, change: LinkChange, healthy: LinkSpec) -> Vec<(Change, Scope)> {
+    match change {
+        LinkChange::Restore => repairs(&LINK_FAULTS, &[a, b]),
+        LinkChange::State(LinkState::Down) => effect(Change::Breaks, &["cut", a, b]),
+        LinkChange::State(LinkState::Up) => {
+            [effect(Change::Repairs, &["cut", a, b]), effect(Change::MayRepair, &["flap", a, b])].concat()
+        }
+        LinkChange::State(LinkState::Flaps(every)) => effect(setting(every.is_none()), &["flap", a, b]),
+        LinkChange::Settings(LinkSettings { latency, jitter, loss, duplicate, mtu }) => {
+            let settings = [
+                ("latency", latency.map(|latency| latency <= healthy.latency)),
+                ("jitter", jitter.map(|jitter| jitter <= healthy.jitter)),
+                ("loss", loss.map(|loss| loss.0 <= healthy.loss_per_million)),
+                ("duplicate", duplicate.map(|duplicate| duplicate.0 == 0)),
+                ("mtu", mtu.map(|mtu| mtu >= 1_500)),
+            ];
+            let given = settings.into_iter().filter_map(|(key, is_healthy)| Some((key, is_healthy?)));
+            given.flat_map(|(key, is_healthy)| effect(setting(is_healthy), &[key, a, b])).collect()
+        }
+    }
+}
+
+/// An empty word is left out of the scope.
+fn effect(change: Change, scope: &[&str]) -> Vec<(Change, Scope)> {
+    vec![(change, scope.iter().filter(|word| !word.is_empty()).map(|word| (*word).to_owned()).collect())]
+}
+
+fn setting(is_healthy: bool) -> Change {
+    if is_healthy { Change::Repairs } else { Change::Adjusts }
+}
+
+/// What a command breaks or repairs.
+fn lab_effects(command: &LabCommand, healthy: LinkSpec) -> Vec<(Change, Scope)> {
     use Change::{Adjusts, Breaks, MayRepair, Repairs};
-    let effect = |change: Change, scope: &[&str]| -> Vec<(Change, Scope)> {
-        vec![(change, scope.iter().filter(|word| !word.is_empty()).map(|word| (*word).to_owned()).collect())]
-    };
     let per_host = |change: Change, kind: &str, hosts: &[String]| match hosts {
         [] => effect(change, &[kind]),
         _ => hosts.iter().flat_map(|host| effect(change, &[kind, host])).collect(),
     };
-    let setting = |is_healthy: bool| if is_healthy { Repairs } else { Adjusts };
-    match verb {
-        Verb::Kill { target: KillTarget::Named(host) | KillTarget::Daemon(host) } | Verb::Stop { host, .. } => {
-            effect(Breaks, &["power", host])
+    match command {
+        LabCommand::Each(commands) => commands.iter().flat_map(|(command, _)| lab_effects(command, healthy)).collect(),
+        LabCommand::HealAll => {
+            let of_hosts = ["power", "pause", "port", "disk", "clock", "drift", "registry"];
+            [repairs(&of_hosts, &[]), repairs(&LINK_FAULTS, &[])].concat()
         }
-        Verb::Boot { host, .. } => effect(Repairs, &["power", host]),
-        Verb::Pause { host } => effect(Breaks, &["pause", host]),
-        Verb::Resume { host } => effect(Repairs, &["pause", host]),
-        Verb::Crash { .. } | Verb::Unhealthy { .. } => effect(Breaks, &["task"]),
-        Verb::Partition { groups } => {
+        LabCommand::Kill { target: KillTarget::Named(host) | KillTarget::Daemon(host) }
+        | LabCommand::Stop { host, .. } => effect(Breaks, &["power", host]),
+        LabCommand::Boot { host, .. } => effect(Repairs, &["power", host]),
+        LabCommand::Pause { host } => effect(Breaks, &["pause", host]),
+        LabCommand::Resume { host } => effect(Repairs, &["pause", host]),
+        LabCommand::Crash { .. } | LabCommand::Unhealthy { .. } => effect(Breaks, &["task"]),
+        LabCommand::Partition { groups } => {
             let mut cuts = Vec::new();
             for (index, group) in groups.iter().enumerate() {
                 for other in groups[..index].iter().flatten() {
@@ -310,38 +313,23 @@ fn verb_effects(verb: &Verb, text: &str, healthy: LinkSpec) -> Vec<(Change, Scop
             }
             cuts
         }
-        Verb::Cut { from, to } => effect(Breaks, &["cut", from, to]),
-        Verb::Heal { hosts } => [per_host(Repairs, "cut", hosts), per_host(MayRepair, "flap", hosts)].concat(),
-        Verb::Block { host, port, .. } => effect(Breaks, &["port", host, &port.to_string()]),
-        Verb::Unblock { host, port } => effect(
+        LabCommand::Cut { from, to } => effect(Breaks, &["cut", from, to]),
+        LabCommand::Heal { hosts } => [per_host(Repairs, "cut", hosts), per_host(MayRepair, "flap", hosts)].concat(),
+        LabCommand::Block { host, port, .. } => effect(Breaks, &["port", host, &port.to_string()]),
+        LabCommand::Unblock { host, port } => effect(
             Repairs,
             &["port", host.as_deref().unwrap_or_default(), &port.map(|port| port.to_string()).unwrap_or_default()],
         ),
-        Verb::Link { a, b, latency, jitter, loss, duplicate, mtu } => {
-            let settings = [
-                ("latency", latency.map(|latency| latency <= healthy.latency)),
-                ("jitter", jitter.map(|jitter| jitter <= healthy.jitter)),
-                ("loss", loss.map(|loss| loss.0 <= healthy.loss_per_million)),
-                ("duplicate", duplicate.map(|duplicate| duplicate.0 == 0)),
-                ("mtu", mtu.map(|mtu| mtu >= 1_500)),
-            ];
-            settings
-                .into_iter()
-                .filter_map(|(key, is_healthy)| Some(effect(setting(is_healthy?), &[key, a, b])))
-                .flatten()
-                .collect()
+        LabCommand::Link { groups, change } => link_effects(groups, *change, healthy),
+        LabCommand::Clock { host, change: ClockChange::Ok } => repairs(&["clock", "drift"], &[host]),
+        LabCommand::Clock { host, change: ClockChange::Jump(_) } => effect(Adjusts, &["clock", host]),
+        LabCommand::Clock { host, change: ClockChange::Drift(drift) } => effect(setting(*drift == 0), &["drift", host]),
+        LabCommand::Disk { host, state } => effect(setting(*state == DiskState::Ok), &["disk", host]),
+        LabCommand::Registry { state, hosts } => per_host(setting(*state == RegistryState::Up), "registry", hosts),
+        LabCommand::Image { image, changes, .. } => {
+            effect(setting(changes.last() == Some(&ImageChange::Ok)), &["image", image])
         }
-        Verb::LinkState { a, b, state } => match state {
-            LinkState::Down => effect(Breaks, &["cut", a, b]),
-            LinkState::Up => [effect(Repairs, &["cut", a, b]), effect(MayRepair, &["flap", a, b])].concat(),
-            LinkState::Flaps(every) => effect(setting(every.is_none()), &["flap", a, b]),
-        },
-        Verb::Clock { host, change: ClockChange::Jump(_) } => effect(Adjusts, &["clock", host]),
-        Verb::Clock { host, change: ClockChange::Drift(drift) } => effect(setting(*drift == 0), &["drift", host]),
-        Verb::Disk { host, state } => effect(setting(*state == DiskState::Ok), &["disk", host]),
-        Verb::Registry { state, hosts } => per_host(setting(*state == RegistryState::Up), "registry", hosts),
-        Verb::Image { image, .. } => effect(setting(text.trim_end().ends_with(" ok")), &["image", image]),
-        Verb::Backup { .. } | Verb::Restore { .. } => effect(MayRepair, &[]),
+        LabCommand::Backup { .. } | LabCommand::Restore { .. } => effect(MayRepair, &[]),
         _ => Vec::new(),
     }
 }

@@ -6,7 +6,6 @@ use crate::engine::{Duration, Time};
 use crate::observe::Root;
 use crate::scenario::{Expectation, HostRole, Run, Scenario, Step, When};
 use crate::session::shell::LabCommand;
-use crate::session::shell::Verb;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use toml::{Table, Value};
@@ -221,7 +220,7 @@ impl<'a> Original<'a> {
         let is_used = |name: &str| {
             let uses = |action: &&Action| {
                 let lists_hosts =
-                    matches!(action.command, Some(LabCommand::Verb(Verb::Partition { .. } | Verb::Heal { .. })));
+                    matches!(action.command, Some(LabCommand::Partition { .. } | LabCommand::Heal { .. }));
                 self.steps[action.step].on == name
                     || !lists_hosts && mentions(&draft.retargeted(action, &action.text), name)
             };
@@ -389,10 +388,10 @@ fn without_hosts(action: &Action, draft: &Draft) -> String {
     };
     match &action.command {
         _ if action.text.contains('$') => action.text.clone(),
-        Some(LabCommand::Verb(Verb::Partition { groups })) => {
+        Some(LabCommand::Partition { groups }) => {
             format!("partition {}", groups.iter().map(list).collect::<Vec<_>>().join(" | "))
         }
-        Some(LabCommand::Verb(Verb::Heal { hosts })) if !hosts.is_empty() => format!("heal {}", list(hosts)),
+        Some(LabCommand::Heal { hosts }) if !hosts.is_empty() => format!("heal {}", list(hosts)),
         _ => action.text.clone(),
     }
 }

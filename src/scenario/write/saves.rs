@@ -1,7 +1,7 @@
 //! Removes `save` from the lines of a session, because a step cannot write real files.
 
 use super::verify::Line;
-use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
+use crate::session::shell::{LabCommand, lab_command, parse_script};
 use crate::shell::syntax::Chain;
 
 /// Returns the lines without their `save` commands, and the original lines that had one. A `save` inside a loop, a
@@ -45,7 +45,7 @@ fn without_saves(text: &str) -> Option<String> {
 fn is_save(chain: &Chain) -> bool {
     let [pipeline] = &chain.pipelines[..] else { return false };
     let [command] = &pipeline.commands[..] else { return false };
-    matches!(lab_command(command), Some(LabCommand::Export { .. } | LabCommand::Verb(Verb::Save { .. })))
+    matches!(lab_command(command), Some(LabCommand::Export { .. } | LabCommand::Save { .. }))
 }
 
 #[cfg(test)]

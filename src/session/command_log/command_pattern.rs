@@ -8,7 +8,7 @@ use crate::i18n::Locale;
 use crate::net::HostId;
 use crate::observe::inspect;
 use crate::session::shell::amount::Rate;
-use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
+use crate::session::shell::{LabCommand, lab_command, parse_script};
 use crate::session::{CompletedCommand, Session, TerminalId};
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::world::World;
@@ -159,12 +159,8 @@ impl<'a> CommandPattern<'a> {
 fn address_in(session: &Session, open: &str) -> Option<Address> {
     let script = parse_script(open).ok()?;
     let command = lab_command(script.top_level().next()?)?;
-    let (LabCommand::Verb(Verb::Open { host, port, .. }) | LabCommand::Request(Verb::Open { host, port, .. }, _)) =
-        command
-    else {
-        return None;
-    };
-    Some((session.address(&host).ok()?, port))
+    let LabCommand::Open { url, .. } = command else { return None };
+    Some((session.address(&url.host).ok()?, url.port))
 }
 
 /// Such a listing usually feeds another command, and shows nothing that a step asks about.

@@ -10,7 +10,7 @@ use crate::observe::decision::NodeScores;
 use crate::observe::nearest;
 use crate::session::replay::Script;
 use crate::session::shell::verb::SeekTarget;
-use crate::session::shell::{Verb, parse_script};
+use crate::session::shell::{LabCommand, parse_script};
 use crate::session::{Input, Mark, Session, TerminalId};
 use std::sync::Arc;
 
@@ -20,15 +20,17 @@ const MAX_INTERRUPTS: usize = 1_000;
 
 impl Timeline {
     /// Runs `undo`, `fork` or `seek`. Terminal `id` exists afterwards, even in a history that had not opened it.
-    pub(super) fn travel(&mut self, id: TerminalId, verb: &Verb) -> Result<Text, TravelError> {
+    pub(super) fn travel(&mut self, id: TerminalId, verb: &LabCommand) -> Result<Text, TravelError> {
         let terminals = self.terminal_settings();
         let message = self.run_travel_command(id, verb);
         let source = self.head.user_terminal().map(|terminal| terminal.id);
         self.reopen(&terminals[..=id.0], id, source);
         let message = message?;
         let discarded = match verb {
-            Verb::Undo | Verb::Fork => self.branches.last(),
-            Verb::Seek { to: SeekTarget::Mark(name) } if self.head.marks.iter().all(|mark| mark.name != *name) => {
+            LabCommand::Undo | LabCommand::Fork => self.branches.last(),
+            LabCommand::Seek { to: SeekTarget::Mark(name) }
+                if self.head.marks.iter().all(|mark| mark.name != *name) =>
+            {
                 self.branches.iter().find(|branch| branch.name == *name)
             }
             _ => None,
@@ -57,15 +59,15 @@ impl Timeline {
         }
     }
 
-    fn run_travel_command(&mut self, id: TerminalId, verb: &Verb) -> Result<Text, TravelError> {
+    fn run_travel_command(&mut self, id: TerminalId, verb: &LabCommand) -> Result<Text, TravelError> {
         match verb {
-            Verb::Undo => {
+            LabCommand::Undo => {
                 let (undone, branch) = self.undo()?;
                 let line = undone.lines().next().unwrap_or_default();
                 Ok(t!(travel_undone, at = self.now(), line, branch))
             }
-            Verb::Fork if self.fork_refusal().is_some() => Err(TravelError::Past(self.now())),
-            Verb::Fork => {
+            LabCommand::Fork if self.fork_refusal().is_some() => Err(TravelError::Past(self.now())),
+            LabCommand::Fork => {
                 let ForkOutcome { kept, given_up } = self.fork_at(id);
                 let at = self.now();
                 Ok(match given_up {
@@ -73,7 +75,7 @@ impl Timeline {
                     None => t!(travel_forked, at, kept),
                 })
             }
-            Verb::Seek { to: SeekTarget::Time(since) } => {
+            LabCommand::Seek { to: SeekTarget::Time(since) } => {
                 let (to, present) = (Time::ZERO + *since, self.head.world().now());
                 if to > present && self.excerpt.is_none() {
                     return Err(TravelError::Future { to, present });
@@ -81,7 +83,7 @@ impl Timeline {
                 self.seek(to)?;
                 Ok(self.position_message())
             }
-            Verb::Seek { to: SeekTarget::Mark(name) } => {
+            LabCommand::Seek { to: SeekTarget::Mark(name) } => {
                 self.seek_name(name)?;
                 Ok(self.position_message())
             }

@@ -2,7 +2,7 @@
 
 use crate::docker::{PromptKind, SHELL_VERBS};
 use crate::engine::Duration;
-use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
+use crate::session::shell::{LabCommand, lab_command, parse_script};
 use crate::session::terminal::Process;
 use crate::session::{Input, Session, Terminal, TerminalId, Timeline};
 use crate::shell::syntax::Command;
@@ -86,7 +86,7 @@ impl Session {
         let list = parse_script(text).unwrap_or_default();
         let mut rest = list.commands().into_iter().filter(|command| command.span.end > start);
         rest.any(|command| match lab_command(command) {
-            Some(LabCommand::Verb(Verb::Wait(_) | Verb::WaitUntil { .. } | Verb::Save { .. })) => true,
+            Some(LabCommand::Wait(_) | LabCommand::WaitUntil { .. } | LabCommand::Save { .. }) => true,
             Some(command) => command.is_fault(),
             None => command.name() == Some("sleep") && !terminal.loops(),
         })
@@ -109,11 +109,7 @@ pub(crate) fn is_fault_line(text: &str) -> bool {
 
 /// Like [`is_fault_line`], but also accepts the other switches that menus have, such as background traffic.
 pub(crate) fn is_switch_line(text: &str) -> bool {
-    consists_of(text, |command| match command {
-        LabCommand::Verb(Verb::Image { .. }) => true,
-        LabCommand::Verb(_) => command.is_fault(),
-        _ => command.is_immediate(),
-    })
+    consists_of(text, LabCommand::is_switch)
 }
 
 fn consists_of(text: &str, accepts: fn(&LabCommand) -> bool) -> bool {

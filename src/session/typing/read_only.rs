@@ -2,7 +2,7 @@
 //!
 //! The check is syntactic and conservative: an unrecognised command is mutating. Waiting is read-only.
 
-use crate::session::shell::{FILTERS, LabCommand, NETWORK_CLIENTS, Verb, lab_command, parse_script};
+use crate::session::shell::{FILTERS, LabCommand, NETWORK_CLIENTS, lab_command, parse_script};
 use crate::shell::syntax::{Command, Kind, List, Mode, Redirect};
 
 /// Shell built-ins that do not modify the world.
@@ -71,10 +71,15 @@ fn only_looks(list: &List) -> bool {
     list.commands().into_iter().all(|command| {
         let looks = match (lab_command(command), &command.literal_words()[..]) {
             (
-                Some(LabCommand::Verb(Verb::On { .. } | Verb::Open { .. } | Verb::Load { .. } | Verb::Note { .. })),
+                Some(
+                    LabCommand::On { .. }
+                    | LabCommand::Ssh(_)
+                    | LabCommand::Open { .. }
+                    | LabCommand::Load(_)
+                    | LabCommand::Note { .. },
+                ),
                 _,
-            )
-            | (Some(LabCommand::Request(..) | LabCommand::Ssh(_)), _) => false,
+            ) => false,
             (Some(_), _) => true,
             (None, [] | [Some("cd" | "exit" | "read"), ..]) => false,
             (None, words) => !words.iter().flatten().any(|word| *word == "exec" || NETWORK_CLIENTS.contains(word)),
@@ -96,7 +101,7 @@ pub fn is_known_line(text: &str) -> bool {
 /// Whether a line has a `wait` or a `sleep`.
 pub(crate) fn lets_time_pass(text: &str) -> bool {
     parse_script(text).unwrap_or_default().commands().into_iter().any(|command| {
-        matches!(lab_command(command), Some(LabCommand::Verb(Verb::Wait(_) | Verb::WaitUntil { .. })))
+        matches!(lab_command(command), Some(LabCommand::Wait(_) | LabCommand::WaitUntil { .. }))
             || command.name() == Some("sleep")
     })
 }

@@ -2,7 +2,7 @@
 
 use crate::i18n::{Text, ToText, t};
 use crate::observe::WorldView;
-use crate::session::shell::verb::{BackgroundCommand, RequestOptions, Verb};
+use crate::session::shell::verb::LoadCommand;
 use crate::session::terminal::Process;
 use crate::session::{CompletedCommand, Directive, Entry, Input, Session, TerminalId};
 use crate::shell::Stream;
@@ -54,26 +54,11 @@ impl TrafficSwitch {
 }
 
 impl Session {
-    pub(super) fn run_background(&mut self, id: TerminalId, command: &BackgroundCommand) {
-        let result = match command {
-            BackgroundCommand::Start(verb, options) => self.start_job(id, verb, options),
-            BackgroundCommand::Stop(numbers) => self.stop_jobs(id, numbers),
-            BackgroundCommand::List => {
-                let table = self.job_table(id);
-                self.terminals[id.0].print_message(table);
-                Ok(())
-            }
-        };
-        if let Err(text) = result {
-            self.terminals[id.0].reject(1, text);
-        }
-    }
-
-    fn start_job(&mut self, id: TerminalId, verb: &Verb, options: &RequestOptions) -> Result<(), Text> {
+    pub(super) fn start_job(&mut self, id: TerminalId, load: &LoadCommand) -> Result<(), Text> {
         if self.jobs.len() >= MAX_JOBS {
             return Err(t!(background_limit, limit = MAX_JOBS));
         }
-        let load = self.start_load(id, verb, options)?;
+        let load = self.start_load(id, load)?;
         let mut command = self.terminals[id.0].running.as_deref().cloned().unwrap_or_default();
         command.words = command.words.join(" ").trim_end_matches('&').split_whitespace().map(str::to_owned).collect();
         command.changed = true;
@@ -103,7 +88,7 @@ impl Session {
         &self.world.env.requests().loads[&job.load]
     }
 
-    fn job_table(&self, id: TerminalId) -> Text {
+    pub(super) fn job_table(&self, id: TerminalId) -> Text {
         let row = |job: &Job| {
             let load = self.load_of(job);
             vec![
@@ -123,7 +108,7 @@ impl Session {
     }
 
     /// Stops the jobs with these numbers, or all. The command ends when their last requests have finished.
-    fn stop_jobs(&mut self, id: TerminalId, numbers: &[u32]) -> Result<(), Text> {
+    pub(super) fn stop_jobs(&mut self, id: TerminalId, numbers: &[u32]) -> Result<(), Text> {
         for number in numbers {
             match self.visible_jobs(id).find(|job| job.number == *number) {
                 None => return Err(t!(background_unknown, number = number.to_string())),

@@ -7,7 +7,7 @@ use crate::engine::{EventId, Time, work};
 use crate::observe::decision::{self, NodeScores, Placement, Table};
 use crate::session::Session;
 use crate::session::replay::Script;
-use crate::session::shell::{LabCommand, Verb, lab_command};
+use crate::session::shell::{LabCommand, lab_command};
 use crate::shell::syntax::List;
 
 use crate::observe::why::{self, Explanation, UnblockingEvent};
@@ -90,7 +90,7 @@ impl Session {
     /// The earliest time from which the `why` commands in `list` must replay, if any.
     pub(in crate::session) fn replay_start_for(&self, list: &List) -> Option<Time> {
         let times = list.commands().into_iter().filter_map(|command| {
-            let LabCommand::Verb(Verb::Why { subject }) = &lab_command(command)? else { return None };
+            let LabCommand::Why { subject } = &lab_command(command)? else { return None };
             let named = why::task_named(&self.world, &super::diagnosis::parse_query(subject).0)?;
             let made = decision::newest(&self.world, &named)?.made?;
             Some(made.waited.unwrap_or(made.decision.at))

@@ -6,7 +6,7 @@ use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::net::{HostId, LinkSpec, Net};
 use crate::observe::faults::{self, LinkSet, MAX_LINKS};
-use crate::session::shell::verb::{LabCommand, LinkChange, LinkState, Verb, parse_command};
+use crate::session::shell::verb::{LinkChange, LinkSettings, LinkState, parse_command};
 use crate::session::{Session, TerminalId};
 use crate::swarm::world::Fault;
 
@@ -16,29 +16,34 @@ impl Session {
         &mut self,
         id: TerminalId,
         groups: &[Vec<String>],
-        change: &LinkChange,
+        change: LinkChange,
         text: &str,
     ) -> Result<Option<Text>, Text> {
         let links = match groups {
             [only] => LinkSet::OfHost(self.host(&only[0])?),
             _ => LinkSet::Between(groups.iter().map(|group| self.hosts(group)).collect::<Result<_, _>>()?),
         };
-        let pairs = links.pairs(self.world.hosts().len());
+        let pairs = match (&groups.concat()[..], change) {
+            // A single link keeps the order of its ends.
+            ([one, other], LinkChange::Settings(_) | LinkChange::State(_)) => {
+                vec![(self.host(one)?, self.host(other)?)]
+            }
+            _ => links.pairs(self.world.hosts().len()),
+        };
         if pairs.is_empty() {
             return Err(t!(verb_no_links));
         }
-        let LinkChange::Set(verb) = change else { return self.restore_links(id, &pairs, text) };
-        if pairs.len() > MAX_LINKS {
-            return Err(t!(verb_too_many_links, count = pairs.len(), limit = MAX_LINKS));
-        }
-        self.set_links(id, &pairs, verb, text);
+        let net = &self.world.env.net;
+        let faults = match change {
+            LinkChange::Restore => return self.restore_links(id, &pairs, text),
+            _ if pairs.len() > MAX_LINKS => {
+                return Err(t!(verb_too_many_links, count = pairs.len(), limit = MAX_LINKS));
+            }
+            LinkChange::Settings(settings) => pairs.iter().map(|&(a, b)| with_settings(settings, a, b, net)).collect(),
+            LinkChange::State(state) => pairs.iter().map(|&(a, b)| with_state(state, a, b)).collect(),
+        };
+        self.inject_links(id, faults, text);
         Ok(None)
-    }
-
-    /// Applies a `link` command to these links, whatever ends it names.
-    pub(super) fn set_links(&mut self, id: TerminalId, pairs: &[(HostId, HostId)], verb: &Verb, text: &str) {
-        let faults = pairs.iter().filter_map(|&(a, b)| link_fault(verb, a, b, &self.world.env.net));
-        self.inject_links(id, faults.collect(), text);
     }
 
     fn inject_links(&mut self, id: TerminalId, mut faults: Vec<Fault>, text: &str) {
@@ -137,45 +142,29 @@ impl Session {
                 self.log_completion(id);
             }
             self.log_start(id, repair.split(' ').map(str::to_owned).collect());
-            match parse_command(repair).map_err(|error| error.summary())? {
-                LabCommand::Verb(verb) => self.verb(id, &verb, text),
-                LabCommand::Links(groups, change) => self.change_links(id, &groups, &change, text),
-                LabCommand::ClockOk(host) => self.restore_clock(id, &host, text),
-                LabCommand::Each(_)
-                | LabCommand::DiskExhausted(_)
-                | LabCommand::HealAll
-                | LabCommand::Request(..)
-                | LabCommand::Background(_)
-                | LabCommand::Image(..)
-                | LabCommand::Ssh(_)
-                | LabCommand::Scheduling(_)
-                | LabCommand::Autoscale(_)
-                | LabCommand::Heartbeats(_)
-                | LabCommand::Export { .. } => unreachable!("`{repair}` is not a repair"),
-            }?;
+            self.run_lab_command(id, &parse_command(repair).map_err(|error| error.summary())?, text)?;
         }
         let commands = repairs.iter().map(|repair| Text::from(format!("  {repair}")));
         Ok(Some(Text::lines(std::iter::once(t!(verb_ran_repairs)).chain(commands))))
     }
 }
 
-/// What a `link` command does to one link. `None` for any other command.
-fn link_fault(verb: &Verb, a: HostId, b: HostId, net: &Net) -> Option<Fault> {
-    Some(match verb {
-        Verb::Link { latency, jitter, loss, duplicate, mtu, .. } => {
-            let old = net.link(a, b);
-            let spec = LinkSpec {
-                latency: latency.unwrap_or(old.latency),
-                jitter: jitter.unwrap_or(old.jitter),
-                loss_per_million: loss.map_or(old.loss_per_million, |share| share.0),
-                duplicate_per_million: duplicate.map_or(old.duplicate_per_million, |share| share.0),
-                mtu: mtu.unwrap_or(old.mtu),
-            };
-            Fault::Link { a, b, spec }
-        }
-        Verb::LinkState { state: LinkState::Up, .. } => Fault::LinkDown { a, b, down: false },
-        Verb::LinkState { state: LinkState::Down, .. } => Fault::LinkDown { a, b, down: true },
-        Verb::LinkState { state: LinkState::Flaps(every), .. } => Fault::LinkFlaps { a, b, every: *every },
-        _ => return None,
-    })
+fn with_settings(settings: LinkSettings, a: HostId, b: HostId, net: &Net) -> Fault {
+    let old = net.link(a, b);
+    let spec = LinkSpec {
+        latency: settings.latency.unwrap_or(old.latency),
+        jitter: settings.jitter.unwrap_or(old.jitter),
+        loss_per_million: settings.loss.map_or(old.loss_per_million, |share| share.0),
+        duplicate_per_million: settings.duplicate.map_or(old.duplicate_per_million, |share| share.0),
+        mtu: settings.mtu.unwrap_or(old.mtu),
+    };
+    Fault::Link { a, b, spec }
+}
+
+fn with_state(state: LinkState, a: HostId, b: HostId) -> Fault {
+    match state {
+        LinkState::Up => Fault::LinkDown { a, b, down: false },
+        LinkState::Down => Fault::LinkDown { a, b, down: true },
+        LinkState::Flaps(every) => Fault::LinkFlaps { a, b, every },
+    }
 }

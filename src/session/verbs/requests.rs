@@ -7,9 +7,9 @@ use crate::engine::Duration;
 use crate::engine::limits::{MAX_DURATION, MAX_REQUESTS_IN_FLIGHT};
 use crate::i18n::{Text, t};
 use crate::observe::reach;
+use crate::session::shell::NETWORK_CLIENTS;
 use crate::session::shell::amount::Rate;
-use crate::session::shell::verb::{LoadOptions, RequestOptions};
-use crate::session::shell::{NETWORK_CLIENTS, Verb};
+use crate::session::shell::verb::{LoadCommand, LoadOptions, Url};
 use crate::session::terminal::{Process, notice};
 use crate::session::{Session, TerminalId};
 use crate::swarm::network::connection::Outcome;
@@ -56,30 +56,16 @@ impl Session {
         }
     }
 
-    /// Runs `open` or `load`. The `Host` header is the URL's first host unless the options give one.
-    pub(super) fn send_requests(&mut self, id: TerminalId, verb: &Verb, options: &RequestOptions) -> Result<(), Text> {
-        if let Verb::Open { host, port, path, times, .. } = verb {
-            let details = RequestDetails::for_host(options.header.as_deref().unwrap_or(host), *port, Some(false));
-            return self.browse(id, (self.address(host)?, *port), (path, details), *times);
-        }
-        let load = self.start_load(id, verb, options)?;
-        self.terminals[id.0].process = Some(Process::Load { client: ClientId(load), load });
-        Ok(())
-    }
-
-    /// Requests a page `times` times, one after another. Fails if that exceeds the limit.
-    fn browse(
-        &mut self,
-        id: TerminalId,
-        to: (Ipv4Addr, u16),
-        (path, details): (&str, RequestDetails),
-        times: u32,
-    ) -> Result<(), Text> {
+    /// Requests a page `times` times, one after another. The `Host` header is the URL's host by default.
+    pub(super) fn browse(&mut self, id: TerminalId, url: &Url, header: Option<&str>, times: u32) -> Result<(), Text> {
+        let details = RequestDetails::for_host(header.unwrap_or(&url.host), url.port, Some(false));
+        let to = (self.address(&url.host)?, url.port);
         if times > MAX_OPEN_REQUESTS {
             return Err(t!(open_limit, limit = MAX_OPEN_REQUESTS));
         }
         let client = self.new_client(id);
-        let http_request = Arc::new(HttpRequest { path: path.to_owned(), agent: USER_AGENT, ..HttpRequest::default() });
+        let http_request =
+            Arc::new(HttpRequest { path: url.path.clone(), agent: USER_AGENT, ..HttpRequest::default() });
         let http_request = (http_request, Arc::new(details));
         self.log_request(id, to);
         self.open_page(client, to, &http_request);
@@ -97,19 +83,6 @@ impl Session {
         self.world.env.asking.describe(number, request.clone(), details.clone());
     }
 
-    /// Applies the CPU keys and `listens_after` of an `image` command, which the parser has validated.
-    pub(super) fn set_server_keys(&mut self, verb: &Verb, keys: &[(String, String)]) {
-        if let Verb::Image { image, .. } = verb {
-            let catalogue = Arc::make_mut(&mut self.world.env.catalogue);
-            for (key, value) in keys {
-                catalogue.edit_server(image, |server| match key.as_str() {
-                    "listens_after" => server.listens_after = value.parse().unwrap_or_default(),
-                    _ => _ = server.cpu.set(key, value),
-                });
-            }
-        }
-    }
-
     /// Counts the requests of a terminal's loads under a step name, for `load(STEP)` in conditions.
     pub(crate) fn track_loads(&mut self, id: TerminalId, step: &str) {
         self.world.env.asking.traffic.track(id.0, step);
@@ -125,11 +98,9 @@ impl Session {
     /// load, which is also that of its client.
     ///
     /// Fails if a host is unknown or the load would exceed a limit.
-    pub(super) fn start_load(&mut self, id: TerminalId, verb: &Verb, request: &RequestOptions) -> Result<u32, Text> {
-        let Verb::Load { host: hosts, port, path, rate, length, .. } = verb else {
-            unreachable!("only `load` sends one")
-        };
-        let (hosts, port, options) = (hosts.as_str(), *port, request.load);
+    pub(super) fn start_load(&mut self, id: TerminalId, request: &LoadCommand) -> Result<u32, Text> {
+        let LoadCommand { url: Url { host: hosts, port, path }, rate, length, .. } = request;
+        let (hosts, port, options) = (hosts.as_str(), *port, request.options);
         if *length > self.remaining_time() {
             return Err(self.wait_too_long_error());
         }

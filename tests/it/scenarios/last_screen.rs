@@ -203,4 +203,3 @@ fn the_help_for_a_missing_stack_file_shows_the_key_that_supplies_it() {
     sandbox.write("a.toml", &format!("{scenario}{key}"));
     assert!(!sandbox.ok("run a.toml", "").contains("Warnings"));
 }
-

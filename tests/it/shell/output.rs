@@ -1,10 +1,8 @@
 //! The lab's own output is translated for display only.
 
-use crate::support;
 use swarmlab::internals::engine::Duration;
 use swarmlab::internals::i18n::Locale;
 use swarmlab::internals::net::HostId;
-use swarmlab::internals::scenario::run::RunOptions;
 use swarmlab::internals::session::{EnterOutcome, Session, TerminalId, Timeline};
 use swarmlab::internals::swarm::world::WorldConfig;
 

@@ -2,8 +2,6 @@
 
 use super::harness::WhyHarness;
 use crate::support::sandbox::Sandbox;
-use crate::support::{parse_scenario, run_failures};
-use swarmlab::internals::scenario::run::RunOptions;
 
 #[test]
 #[ignore = "slow"]

@@ -1,7 +1,7 @@
 //! Translations.
 
 use super::harness::WhyHarness;
-use crate::support::{ProcessOutput, parse_scenario, program, run_failures, snapshot_settings};
+use crate::support::{ProcessOutput, parse_scenario, program, snapshot_settings};
 use swarmlab::internals::i18n::Locale;
 use swarmlab::internals::scenario::run::RunOptions;
 use swarmlab::internals::session::Timeline;

@@ -335,4 +335,3 @@ pub(in crate::observe::why) fn some_texts(names: &[Text]) -> Text {
         all => t!(why_and_more, names = Text::join(&names[..3], ", "), count = all - 3),
     }
 }
-

@@ -4,7 +4,7 @@ use super::MissedRelease;
 use crate::docker::compose::convert::NAMESPACE;
 use crate::engine::Time;
 use crate::predicate::Condition;
-use crate::session::shell::verb::{LabCommand, Verb, parse_command};
+use crate::session::shell::verb::{LabCommand, parse_command};
 use crate::session::undisturbed::{Disruption, WaitEnd};
 use crate::session::{CompletedCommand, TerminalId};
 use crate::swarm::object::Service;
@@ -104,7 +104,7 @@ impl ReleaseCommands {
     /// The conditions of the successful waits since a time, and when they held.
     pub(super) fn awaited_since(&self, since: Time) -> impl Iterator<Item = (Time, Condition)> {
         self.waits.iter().filter(move |wait| wait.end.has_held && wait.end.at >= since).filter_map(|wait| {
-            let Ok(LabCommand::Verb(Verb::WaitUntil { condition, .. })) = parse_command(&wait.words.join(" ")) else {
+            let Ok(LabCommand::WaitUntil { condition, .. }) = parse_command(&wait.words.join(" ")) else {
                 return None;
             };
             Some((wait.end.at, Condition::parse(&condition).ok()?))

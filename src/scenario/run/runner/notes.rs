@@ -94,5 +94,4 @@ impl Runner<'_> {
         }
         notes
     }
-
 }

@@ -7,7 +7,7 @@ use super::pack::unpack;
 use super::{IGNORE_FILE, IgnoreRules, Manifest, NAMED_FILES, descent, name_list, printable, split};
 use crate::confidential::{ConfidentialValues, credentials, is_common, is_placeholder};
 use crate::i18n::{Text, t};
-use crate::session::shell::{LabCommand, Verb, lab_command, parse_script};
+use crate::session::shell::{LabCommand, lab_command, parse_script};
 use crate::session::{Directive, EditRequest, Entry, Input, Marker, Recording, TerminalId};
 use crate::swarm::filesystem::tree::dir_prefix;
 use std::collections::{BTreeMap, BTreeSet};
@@ -224,7 +224,7 @@ fn answer_names(line: &str, answers: usize) -> Vec<String> {
     let mut names = Vec::new();
     for command in parse_script(line).unwrap_or_default().commands() {
         let words: Vec<&str> = command.literal_words().into_iter().flatten().collect();
-        if let Some(LabCommand::Verb(Verb::Put { local, .. })) = lab_command(command) {
+        if let Some(LabCommand::Put { local, .. }) = lab_command(command) {
             names.push((!command.text.contains('$')).then_some(local));
         } else if words.iter().take(2).any(|word| EditRequest::is_editor(word)) {
             names.push(words.last().map(|file| (*file).to_owned()));

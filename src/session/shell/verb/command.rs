@@ -1,153 +1,391 @@
-//! The private form of a lab command, which wraps the released [`Verb`].
+//! A parsed lab command, and what kind of command it is.
 //!
-//! No method here has a wildcard arm for [`LabCommand`], so the compiler lists what a new command must declare.
+//! [`LabCommand::kind`] and [`LabCommand::hosts`] have no wildcard arm, so the compiler lists what a new command must declare.
 
-use super::{AutoscaleCommand, BackgroundCommand, RequestOptions, SchedulingCommand, Verb};
+use super::{AutoscaleCommand, ImageChange, SchedulingCommand, Span};
+use crate::engine::Duration;
+use crate::session::shell::amount::{Rate, Share};
 use std::net::IpAddr;
 
-/// A parsed lab command.
+/// Hosts and tasks are named as they were typed, and are resolved when the command runs. A task may also be named by its ID
+/// or by its container.
 #[derive(Clone, Debug)]
 pub(crate) enum LabCommand {
-    Verb(Verb),
-    /// `kill` or `boot` with several names: the command for each name, with its text.
-    Each(Vec<(Verb, String)>),
-    /// `link` with groups of hosts, or with `ok`. A single group has one host, and stands for all its links.
-    Links(Vec<Vec<String>>, LinkChange),
-    /// `clock HOST ok`.
-    ClockOk(String),
-    /// `disk HOST exhausted`.
-    DiskExhausted(String),
-    HealAll,
-    /// `open` or `load` with options that [`Verb`] lacks.
-    Request(Verb, RequestOptions),
-    /// `load ... &`, `load` or `load stop`.
-    Background(BackgroundCommand),
-    /// `image` with CPU keys or `listens_after`, and their valid values, which [`super::ImageChange`] lacks.
-    Image(Verb, Vec<(String, String)>),
+    /// The commands that follow run on this host.
+    On {
+        host: String,
+    },
     /// `ssh HOST` without options or a command.
     Ssh(String),
-    /// `policy`, `queue` or `rebalance`.
-    Scheduling(SchedulingCommand),
-    Autoscale(AutoscaleCommand),
-    /// `heartbeats`: whether steady ones are skipped.
-    Heartbeats(bool),
+    Wait(Duration),
+    WaitUntil {
+        condition: String,
+        /// The condition's position in the command.
+        at: Span,
+        limit: Option<Duration>,
+    },
+    Kill {
+        target: KillTarget,
+    },
+    /// With `daemon`, this and `Stop` leave the host's power alone.
+    Boot {
+        host: String,
+        daemon: bool,
+    },
+    Stop {
+        host: String,
+        daemon: bool,
+    },
+    /// `kill` or `boot` with several names: the command for each name, with its text.
+    Each(Vec<(LabCommand, String)>),
+    Pause {
+        host: String,
+    },
+    Resume {
+        host: String,
+    },
+    /// Without `exit`, the status is the image's.
+    Crash {
+        task: String,
+        exit: Option<u8>,
+    },
+    Unhealthy {
+        task: String,
+    },
+    /// There are at least two groups, and they are disjoint.
+    Partition {
+        groups: Vec<Vec<String>>,
+    },
+    /// Restores the cut links of these hosts, or of all if there are none.
+    Heal {
+        hosts: Vec<String>,
+    },
+    /// Repairs every fault.
+    HealAll,
+    /// Only one direction is cut.
+    Cut {
+        from: String,
+        to: String,
+    },
+    Block {
+        host: String,
+        port: u16,
+        out: bool,
+    },
+    /// `None` stands for every host or every port.
+    Unblock {
+        host: Option<String>,
+        port: Option<u16>,
+    },
+    /// Changes the links between the groups. A single group has one host, and stands for all its links.
+    Link {
+        groups: Vec<Vec<String>>,
+        change: LinkChange,
+    },
+    Clock {
+        host: String,
+        change: ClockChange,
+    },
+    Disk {
+        host: String,
+        state: DiskState,
+    },
+    Backup {
+        host: String,
+        name: String,
+    },
+    Restore {
+        host: String,
+        name: String,
+    },
+    /// Without hosts, it affects all.
+    Registry {
+        state: RegistryState,
+        hosts: Vec<String>,
+    },
+    Image {
+        image: String,
+        /// In the order given.
+        changes: Vec<ImageChange>,
+        /// The CPU keys and `listens_after`, with valid values.
+        server_keys: Vec<(String, String)>,
+    },
+    /// Copies a real file to the hosts.
+    Put {
+        local: String,
+        path: String,
+    },
     /// `save PATH as LOCALFILE`.
     Export {
         path: String,
         local: String,
     },
+    Open {
+        url: Url,
+        times: u32,
+        /// The `Host` header.
+        header: Option<String>,
+    },
+    Load(LoadCommand),
+    ListLoads,
+    /// Stops the background loads with these numbers, or all.
+    StopLoads(Vec<u32>),
+    /// `policy`, `queue` or `rebalance`.
+    Scheduling(SchedulingCommand),
+    Autoscale(AutoscaleCommand),
+    /// Whether steady heartbeats are skipped.
+    Heartbeats(bool),
+    Hosts,
+    Look {
+        what: Option<Aspect>,
+    },
+    Why {
+        subject: String,
+    },
+    Mark {
+        name: String,
+    },
+    Note {
+        text: String,
+    },
+    /// Saves the session's recording in a real file.
+    Save {
+        file: String,
+    },
+    Undo,
+    Fork,
+    Seek {
+        to: SeekTarget,
+    },
+    Help {
+        topic: Option<String>,
+    },
 }
 
 #[derive(Clone, Debug)]
+pub(crate) struct Url {
+    /// A name or an address. That of a load may be a list, with commas.
+    pub host: String,
+    pub port: u16,
+    /// It starts with a slash.
+    pub path: String,
+}
+
+/// Open-loop HTTP load: requests arrive at their rate, regardless of responses.
+#[derive(Clone, Debug)]
+pub(crate) struct LoadCommand {
+    pub url: Url,
+    /// The highest rate of a ramp.
+    pub rate: Rate,
+    pub length: Duration,
+    /// The `Host` header.
+    pub header: Option<String>,
+    /// The container that sends it. The URL's host is then a name in its DNS.
+    pub from: Option<String>,
+    pub options: LoadOptions,
+}
+
+/// How the clients of a `load` behave.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct LoadOptions {
+    /// The first and the last count of a rate that changes linearly.
+    pub ramp: Option<(u32, u32)>,
+    pub poisson: bool,
+    pub timeout: Option<Duration>,
+    pub retries: u32,
+    pub backoff: Duration,
+    /// The only status that counts as a success.
+    pub expect: Option<u16>,
+    /// The command ends with `&`.
+    pub background: bool,
+    /// It has no `for=`, and runs until it is stopped.
+    pub endless: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum KillTarget {
+    /// A host, whose power is cut, or a task.
+    Named(String),
+    /// A host's Docker daemon. Its containers keep running.
+    Daemon(String),
+}
+
+#[derive(Clone, Copy, Debug)]
 pub(crate) enum LinkChange {
-    /// The command for one link, whose [ends](Verb::with_ends) are placeholders.
-    Set(Box<Verb>),
+    Settings(LinkSettings),
+    State(LinkState),
+    /// Brings the links up, with the cluster's own settings.
     Restore,
 }
 
+/// A setting that is `None` keeps its value.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct LinkSettings {
+    /// The one-way delay.
+    pub latency: Option<Duration>,
+    pub jitter: Option<Duration>,
+    pub loss: Option<Share>,
+    pub duplicate: Option<Share>,
+    pub mtu: Option<u16>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum LinkState {
+    Up,
+    Down,
+    /// Alternates between down and up at this interval. `None` ends that.
+    Flaps(Option<Duration>),
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum ClockChange {
+    Jump(Duration),
+    /// In parts per billion. With a negative drift, the clock runs slow.
+    Drift(i64),
+    Ok,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum DiskState {
+    Full,
+    /// Full, including the space that the Raft log has preallocated.
+    Exhausted,
+    /// Each write to stable storage takes this long.
+    Slow(Duration),
+    Ok,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RegistryState {
+    Down,
+    Up,
+    /// Each request takes this much longer.
+    Slow(Duration),
+}
+
+/// What `look` shows.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Aspect {
+    Raft,
+    Net,
+    Time,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum SeekTarget {
+    /// An offset from the start.
+    Time(Duration),
+    Mark(String),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    /// It leaves the world unchanged, apart from letting time pass.
+    Query,
+    /// It leaves the world unchanged, and acts on the session or its timeline.
+    Control,
+    /// It injects or repairs a fault.
+    Fault,
+    /// It changes how the lab behaves, as a menu can.
+    Switch,
+    /// It copies files.
+    Transfer,
+}
+
 impl LabCommand {
+    fn kind(&self) -> Kind {
+        match self {
+            Self::Load(LoadCommand { options: LoadOptions { background: true, .. }, .. })
+            | Self::StopLoads(_)
+            | Self::Image { .. }
+            // A bare `policy` too: in a lesson's check, it stands for every `policy` command, and not only for the query.
+            | Self::Scheduling(_)
+            | Self::Autoscale(_)
+            | Self::Heartbeats(_) => Kind::Switch,
+            Self::On { .. } | Self::Ssh(_) | Self::Wait(_) | Self::WaitUntil { .. } | Self::Open { .. } | Self::Load(_) | Self::ListLoads | Self::Export { .. } | Self::Hosts | Self::Look { .. } | Self::Why { .. } | Self::Help { .. } => Kind::Query,
+            Self::Mark { .. } | Self::Note { .. } | Self::Save { .. } | Self::Undo | Self::Fork | Self::Seek { .. } => Kind::Control,
+            Self::Kill { .. } | Self::Boot { .. } | Self::Stop { .. } | Self::Each(_) | Self::Pause { .. } | Self::Resume { .. } | Self::Crash { .. } | Self::Unhealthy { .. } | Self::Partition { .. } | Self::Heal { .. } | Self::HealAll | Self::Cut { .. } | Self::Block { .. } | Self::Unblock { .. } | Self::Link { .. } | Self::Clock { .. } | Self::Disk { .. } | Self::Registry { .. } => Kind::Fault,
+            Self::Put { .. } | Self::Backup { .. } | Self::Restore { .. } => Kind::Transfer,
+        }
+    }
+
     /// The hosts that must exist for the command to run. Excludes the target of `kill NAME`, which may be a task.
     pub(crate) fn hosts(&self) -> Vec<&str> {
         match self {
-            // The name in its URL is resolved inside a container.
-            Self::Request(_, RequestOptions { from: Some(_), .. })
-            | Self::Background(BackgroundCommand::Start(_, RequestOptions { from: Some(_), .. })) => Vec::new(),
-            Self::Verb(verb)
-            | Self::Request(verb, _)
-            | Self::Image(verb, _)
-            | Self::Background(BackgroundCommand::Start(verb, _)) => match verb {
-                Verb::Open { host, .. } | Verb::Load { host, .. } => {
-                    host.split(',').filter(|name| name.parse::<IpAddr>().is_err()).collect()
-                }
-                _ => verb.hosts(),
-            },
-            Self::Each(verbs) => verbs.iter().flat_map(|(verb, _)| verb.hosts()).collect(),
-            Self::Links(groups, _) => groups.iter().flatten().map(String::as_str).collect(),
-            Self::Ssh(host) | Self::ClockOk(host) | Self::DiskExhausted(host) => vec![host],
-            Self::Background(_)
+            Self::On { host }
+            | Self::Ssh(host)
+            | Self::Kill { target: KillTarget::Daemon(host) }
+            | Self::Boot { host, .. }
+            | Self::Stop { host, .. }
+            | Self::Pause { host }
+            | Self::Resume { host }
+            | Self::Block { host, .. }
+            | Self::Clock { host, .. }
+            | Self::Disk { host, .. }
+            | Self::Backup { host, .. }
+            | Self::Restore { host, .. } => vec![host],
+            Self::Each(commands) => commands.iter().flat_map(|(command, _)| command.hosts()).collect(),
+            Self::Partition { groups } | Self::Link { groups, .. } => {
+                groups.iter().flatten().map(String::as_str).collect()
+            }
+            Self::Heal { hosts } | Self::Registry { hosts, .. } => hosts.iter().map(String::as_str).collect(),
+            Self::Cut { from, to } => vec![from, to],
+            Self::Unblock { host, .. } => host.iter().map(String::as_str).collect(),
+            Self::Image { changes, .. } => changes.iter().flat_map(ImageChange::hosts).map(|host| &**host).collect(),
+            // With `from`, the name in the URL is resolved inside a container.
+            Self::Open { url, .. } | Self::Load(LoadCommand { url, from: None, .. }) => {
+                url.host.split(',').filter(|name| name.parse::<IpAddr>().is_err()).collect()
+            }
+            Self::Wait(_)
+            | Self::WaitUntil { .. }
+            | Self::Kill { .. }
+            | Self::Crash { .. }
+            | Self::Unhealthy { .. }
             | Self::HealAll
+            | Self::Put { .. }
+            | Self::Export { .. }
+            | Self::Load(_)
+            | Self::ListLoads
+            | Self::StopLoads(_)
             | Self::Scheduling(_)
             | Self::Autoscale(_)
             | Self::Heartbeats(_)
-            | Self::Export { .. } => Vec::new(),
+            | Self::Hosts
+            | Self::Look { .. }
+            | Self::Why { .. }
+            | Self::Mark { .. }
+            | Self::Note { .. }
+            | Self::Save { .. }
+            | Self::Undo
+            | Self::Fork
+            | Self::Seek { .. }
+            | Self::Help { .. } => Vec::new(),
         }
     }
 
     /// The host on which the commands that follow run, if this one moves the terminal.
     pub(crate) fn destination(&self) -> Option<&str> {
-        if let Self::Verb(Verb::On { host }) | Self::Ssh(host) = self { Some(host) } else { None }
+        if let Self::On { host } | Self::Ssh(host) = self { Some(host) } else { None }
     }
 
     /// Whether the command leaves the world unchanged, apart from letting time pass.
     pub(crate) fn is_read_only(&self) -> bool {
-        match self {
-            Self::Verb(verb) => verb.is_read_only(),
-            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::DiskExhausted(_) | Self::HealAll => false,
-            Self::Export { .. } => true,
-            Self::Request(..) | Self::Ssh(_) | Self::Autoscale(AutoscaleCommand::List | AutoscaleCommand::Show(_)) => {
-                true
-            }
-            Self::Background(command) => matches!(command, BackgroundCommand::List),
-            // A bare `policy` too: in a lesson's check, it stands for every `policy` command, and not only for the query.
-            Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => false,
-        }
+        matches!(self.kind(), Kind::Query | Kind::Control)
+            || matches!(self, Self::Autoscale(AutoscaleCommand::List | AutoscaleCommand::Show(_)))
     }
 
     /// Whether the command injects or repairs a fault.
     pub(crate) fn is_fault(&self) -> bool {
-        match self {
-            Self::Verb(Verb::Put { .. } | Verb::Backup { .. } | Verb::Restore { .. } | Verb::Image { .. }) => false,
-            Self::Verb(verb) => !verb.is_read_only(),
-            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::DiskExhausted(_) | Self::HealAll => true,
-            Self::Request(..) | Self::Ssh(_) | Self::Export { .. } | Self::Background(_) => false,
-            Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => false,
-        }
+        self.kind() == Kind::Fault
     }
 
-    /// Whether the command only injects a fault or controls the lab, so that it need not wait for a running command.
-    pub(crate) fn is_immediate(&self) -> bool {
-        match self {
-            Self::Verb(
-                Verb::Mark { .. } | Verb::Note { .. } | Verb::Save { .. } | Verb::Undo | Verb::Fork | Verb::Seek { .. },
-            ) => true,
-            Self::Verb(verb) => !verb.is_read_only(),
-            Self::Request(..) | Self::Ssh(_) | Self::Export { .. } => false,
-            Self::Background(command) => !matches!(command, BackgroundCommand::List),
-            Self::Image(..) | Self::Scheduling(_) | Self::Autoscale(_) | Self::Heartbeats(_) => true,
-            Self::Each(_) | Self::Links(..) | Self::ClockOk(_) | Self::DiskExhausted(_) | Self::HealAll => true,
-        }
-    }
-}
-
-impl Verb {
-    /// This `link` command for the link between two other hosts.
-    pub(crate) fn with_ends(&self, one: &str, other: &str) -> Self {
-        let mut verb = self.clone();
-        if let Self::Link { a, b, .. } | Self::LinkState { a, b, .. } = &mut verb {
-            one.clone_into(a);
-            other.clone_into(b);
-        }
-        verb
+    /// Whether it is a fault, or another switch that menus have, such as background traffic.
+    pub(crate) fn is_switch(&self) -> bool {
+        matches!(self.kind(), Kind::Fault | Kind::Switch)
     }
 
-    pub(crate) fn is_read_only(&self) -> bool {
-        matches!(
-            self,
-            Self::On { .. }
-                | Self::Wait(_)
-                | Self::WaitUntil { .. }
-                | Self::Open { .. }
-                | Self::Load { .. }
-                | Self::Hosts
-                | Self::Look { .. }
-                | Self::Why { .. }
-                | Self::Mark { .. }
-                | Self::Note { .. }
-                | Self::Save { .. }
-                | Self::Help { .. }
-                | Self::Undo
-                | Self::Fork
-                | Self::Seek { .. }
-        )
+    /// Whether a scenario may contain the command. Time travel is interactive only.
+    pub(crate) fn in_scenarios(&self) -> bool {
+        !matches!(self, Self::Undo | Self::Fork | Self::Seek { .. })
     }
 }

@@ -1,7 +1,7 @@
 //! The `image` verb, which changes an image's behaviour. It uses the same keys as a scenario's `[images]` table.
 
 use super::read::{ParseResult, Reader};
-use super::{LabCommand, Span, Verb};
+use super::{LabCommand, Span};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::api::HealthConfig;
@@ -235,8 +235,7 @@ impl Reader<'_> {
             (_, Some(_)) => return Err(self.error(self.head(), t!(argument_after_without_exit))),
             (None, None) => {}
         }
-        let verb = Verb::Image { image, changes };
-        Ok(if server_keys.is_empty() { LabCommand::Verb(verb) } else { LabCommand::Image(verb, server_keys) })
+        Ok(LabCommand::Image { image, changes, server_keys })
     }
 
     /// Parses a value according to its type in the schema.

@@ -13,9 +13,7 @@ mod several;
 use super::super::amount::Share;
 use super::help::table;
 use super::words::{Arg, split, unquoted};
-use super::{
-    Aspect, DiskState, KillTarget, LabCommand, LinkState, LocatedError, RegistryState, SeekTarget, Span, Verb,
-};
+use super::{Aspect, DiskState, KillTarget, LabCommand, LinkState, LocatedError, RegistryState, SeekTarget, Span};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::nearest;
@@ -223,7 +221,7 @@ impl<'a> Reader<'a> {
             }
             "image" => self.image()?,
             "save" => self.save()?,
-            _ => LabCommand::Verb(self.body()?),
+            _ => self.body()?,
         };
         self.finish(command)
     }
@@ -233,18 +231,18 @@ impl<'a> Reader<'a> {
         let arg = self.require(either(&["full", "exhausted", "slow=DURATION", "ok"]))?;
         let state = match (arg.text.as_str(), arg.text.strip_prefix("slow=")) {
             ("full", _) => DiskState::Full,
-            ("exhausted", _) => return Ok(LabCommand::DiskExhausted(host)),
+            ("exhausted", _) => DiskState::Exhausted,
             ("ok", _) => DiskState::Ok,
             (_, Some(text)) => DiskState::Slow(self.duration(text, arg.span, true)?),
             _ => return Err(self.error(arg.span, t!(argument_unknown_disk_state, word = arg.text))),
         };
-        Ok(LabCommand::Verb(Verb::Disk { host, state }))
+        Ok(LabCommand::Disk { host, state })
     }
 
     fn save(&mut self) -> ParseResult<LabCommand> {
         let file = self.task(t!(argument_file))?;
         if self.peek() != Some("as") {
-            return Ok(LabCommand::Verb(Verb::Save { file }));
+            return Ok(LabCommand::Save { file });
         }
         self.take();
         Ok(LabCommand::Export { path: file, local: self.task(t!(argument_local_file))? })
@@ -266,19 +264,19 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn body(&mut self) -> ParseResult<Verb> {
+    fn body(&mut self) -> ParseResult<LabCommand> {
         Ok(match self.verb {
-            "on" => Verb::On { host: self.host()? },
+            "on" => LabCommand::On { host: self.host()? },
             "wait" => self.wait()?,
             "kill" => {
                 let name = self.task(t!(argument_host_or_task))?;
                 let target = if self.daemon()? { KillTarget::Daemon(name) } else { KillTarget::Named(name) };
-                Verb::Kill { target }
+                LabCommand::Kill { target }
             }
-            "boot" => Verb::Boot { host: self.host()?, daemon: self.daemon()? },
-            "stop" => Verb::Stop { host: self.host()?, daemon: self.daemon()? },
-            "pause" => Verb::Pause { host: self.host()? },
-            "resume" => Verb::Resume { host: self.host()? },
+            "boot" => LabCommand::Boot { host: self.host()?, daemon: self.daemon()? },
+            "stop" => LabCommand::Stop { host: self.host()?, daemon: self.daemon()? },
+            "pause" => LabCommand::Pause { host: self.host()? },
+            "resume" => LabCommand::Resume { host: self.host()? },
             "crash" => {
                 let task = self.task(t!(argument_task))?;
                 let exit = match self.take() {
@@ -297,16 +295,16 @@ impl<'a> Reader<'a> {
                         }
                     },
                 };
-                Verb::Crash { task, exit }
+                LabCommand::Crash { task, exit }
             }
-            "unhealthy" => Verb::Unhealthy { task: self.task(t!(argument_task))? },
-            "partition" => Verb::Partition { groups: self.groups(self.args.len())? },
+            "unhealthy" => LabCommand::Unhealthy { task: self.task(t!(argument_task))? },
+            "partition" => LabCommand::Partition { groups: self.groups(self.args.len())? },
             "heal" => {
                 let mut hosts = Vec::new();
                 while let Some(arg) = self.take() {
                     hosts.push(self.host_name(&arg)?);
                 }
-                Verb::Heal { hosts }
+                LabCommand::Heal { hosts }
             }
             "cut" => self.cut()?,
             "block" => {
@@ -320,15 +318,15 @@ impl<'a> Reader<'a> {
                         return Err(self.error(arg.span, t!(argument_not_out, word = arg.text)));
                     }
                 };
-                Verb::Block { host, port, out }
+                LabCommand::Block { host, port, out }
             }
             "unblock" => {
                 let host = self.take().map(|arg| self.host_name(&arg)).transpose()?;
                 let port = self.take().map(|arg| self.port(&arg)).transpose()?;
-                Verb::Unblock { host, port }
+                LabCommand::Unblock { host, port }
             }
-            "backup" => Verb::Backup { host: self.host()?, name: self.named("as")? },
-            "restore" => Verb::Restore { host: self.host()?, name: self.named("from")? },
+            "backup" => LabCommand::Backup { host: self.host()?, name: self.named("as")? },
+            "restore" => LabCommand::Restore { host: self.host()?, name: self.named("from")? },
             "registry" => {
                 let arg = self.require(either(&["down", "up", "slow=DURATION"]))?;
                 let state = match (arg.text.as_str(), arg.text.strip_prefix("slow=")) {
@@ -337,7 +335,7 @@ impl<'a> Reader<'a> {
                     (_, Some(text)) => RegistryState::Slow(self.duration(text, arg.span, true)?),
                     _ => return Err(self.error(arg.span, t!(argument_unknown_registry_state, word = arg.text))),
                 };
-                Verb::Registry { state, hosts: self.for_hosts(state)? }
+                LabCommand::Registry { state, hosts: self.for_hosts(state)? }
             }
             "put" => {
                 let local = self.task(t!(argument_local_file))?;
@@ -345,10 +343,10 @@ impl<'a> Reader<'a> {
                 if arg.text != "as" {
                     return Err(self.error(arg.span, t!(syntax_expected_word, expected = "as", found = arg.text)));
                 }
-                Verb::Put { local, path: self.task(t!(argument_path))? }
+                LabCommand::Put { local, path: self.task(t!(argument_path))? }
             }
-            "hosts" => Verb::Hosts,
-            "look" => Verb::Look {
+            "hosts" => LabCommand::Hosts,
+            "look" => LabCommand::Look {
                 what: match self.take() {
                     None => None,
                     Some(arg) => Some(match arg.text.as_str() {
@@ -359,11 +357,11 @@ impl<'a> Reader<'a> {
                     }),
                 },
             },
-            "why" => Verb::Why { subject: self.rest().map(|arg| arg.text).unwrap_or_default() },
-            "mark" => Verb::Mark { name: self.rest_or(t!(argument_name))?.text },
-            "note" => Verb::Note { text: self.rest_or(t!(argument_note))?.text },
-            "undo" => Verb::Undo,
-            "fork" => Verb::Fork,
+            "why" => LabCommand::Why { subject: self.rest().map(|arg| arg.text).unwrap_or_default() },
+            "mark" => LabCommand::Mark { name: self.rest_or(t!(argument_name))?.text },
+            "note" => LabCommand::Note { text: self.rest_or(t!(argument_note))?.text },
+            "undo" => LabCommand::Undo,
+            "fork" => LabCommand::Fork,
             "seek" => {
                 let arg = self.require(t!(argument_time_or_mark))?;
                 let numeric = arg.text.starts_with(|c: char| c.is_ascii_digit() || "+-.".contains(c));
@@ -371,9 +369,9 @@ impl<'a> Reader<'a> {
                     Err(_) if !numeric => SeekTarget::Mark(arg.text),
                     _ => SeekTarget::Time(self.duration(&arg.text, arg.span, true)?),
                 };
-                Verb::Seek { to }
+                LabCommand::Seek { to }
             }
-            _ => Verb::Help { topic: self.take().map(|arg| arg.text) },
+            _ => LabCommand::Help { topic: self.take().map(|arg| arg.text) },
         })
     }
 
@@ -403,10 +401,10 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn wait(&mut self) -> ParseResult<Verb> {
+    fn wait(&mut self) -> ParseResult<LabCommand> {
         let arg = self.require(t!(argument_duration_or_condition))?;
         if arg.text != "until" {
-            return Ok(Verb::Wait(self.duration(&arg.text, arg.span, true)?));
+            return Ok(LabCommand::Wait(self.duration(&arg.text, arg.span, true)?));
         }
         // Search backwards for an unquoted `for up to DURATION`.
         let words: Vec<&str> = self.args.iter().map(|arg| arg.text.as_str()).collect();
@@ -431,7 +429,7 @@ impl<'a> Reader<'a> {
         }
         let condition = unquoted(self.line, start, stop);
         self.next = count;
-        Ok(Verb::WaitUntil { condition: condition.text, at: condition.span, limit })
+        Ok(LabCommand::WaitUntil { condition: condition.text, at: condition.span, limit })
     }
 
     /// Parses groups of hosts that `|` separates, up to the argument with the index `end`.
@@ -475,7 +473,7 @@ impl<'a> Reader<'a> {
         Ok(groups)
     }
 
-    fn cut(&mut self) -> ParseResult<Verb> {
+    fn cut(&mut self) -> ParseResult<LabCommand> {
         // `m1->m2` and `m1 -> m2` are the same.
         let mut parts = Vec::new();
         while let Some(arg) = self.take() {
@@ -491,7 +489,7 @@ impl<'a> Reader<'a> {
         match parts.as_slice() {
             [from, arrow, to] if arrow.text == "->" => {
                 let from = self.host_name(from)?;
-                Ok(Verb::Cut { to: self.other_host(&from, to)?, from })
+                Ok(LabCommand::Cut { to: self.other_host(&from, to)?, from })
             }
             [from, arrow] if arrow.text == "->" && from.text != "->" => {
                 Err(self.error(arrow.span, t!(argument_no_target)))

@@ -1,15 +1,18 @@
 //! Tests of verb parsing and its error messages.
 
 use super::*;
+use crate::engine::Duration;
 use crate::session::shell::{ShellError, lab_command, parse_script};
 use crate::shell::Grammar;
 use crate::shell::syntax::Kind;
 
-fn read(line: &str) -> Verb {
-    match parse_with_one_name(line).unwrap_or_else(|error| panic!("{}", ShellError::from(error).render(line))) {
-        LabCommand::Verb(verb) | LabCommand::Request(verb, _) | LabCommand::Image(verb, _) => verb,
-        other => panic!("{line}: {other:?}"),
-    }
+fn read(line: &str) -> LabCommand {
+    parse_with_one_name(line).unwrap_or_else(|error| panic!("{}", ShellError::from(error).render(line)))
+}
+
+/// Scheduling commands hold conditions, which cannot be compared.
+fn assert_same<T: std::fmt::Debug>(actual: T, expected: T) {
+    assert_eq!(format!("{actual:?}"), format!("{expected:?}"));
 }
 
 #[test]
@@ -29,50 +32,50 @@ fn every_example_of_the_table_parses() {
 #[test]
 fn parses_documented_forms() {
     let name = |name: &str| name.to_string();
-    assert_eq!(read("on w1"), Verb::On { host: name("w1") });
+    assert_same(read("on w1"), LabCommand::On { host: name("w1") });
     for line in ["ssh w1", "docker-machine ssh w1"] {
         let command = parse_with_one_name(line);
-        assert!(matches!(command, Ok(LabCommand::Ssh(host) | LabCommand::Verb(Verb::On { host })) if host == "w1"));
+        assert!(matches!(command, Ok(LabCommand::Ssh(host) | LabCommand::On { host }) if host == "w1"));
     }
-    assert_eq!(read("wait 1m30s"), Verb::Wait(Duration::from_secs(90)));
-    let Verb::WaitUntil { condition, at, limit } = read("wait until raft.leader != \"\" for up to 2m") else {
+    assert_same(read("wait 1m30s"), LabCommand::Wait(Duration::from_secs(90)));
+    let LabCommand::WaitUntil { condition, at, limit } = read("wait until raft.leader != \"\" for up to 2m") else {
         panic!()
     };
     assert_eq!(
         (condition.as_str(), at, limit),
         ("raft.leader != \"\"", Span::new(11, 28), Some(Duration::from_minutes(2)))
     );
-    let Verb::WaitUntil { condition, limit, .. } = read("wait until 'time > 5'") else { panic!() };
+    let LabCommand::WaitUntil { condition, limit, .. } = read("wait until 'time > 5'") else { panic!() };
     assert_eq!((condition.as_str(), limit), ("time > 5", None));
-    assert_eq!(read("kill w1"), Verb::Kill { target: KillTarget::Named(name("w1")) });
-    assert_eq!(read("kill w1 daemon"), Verb::Kill { target: KillTarget::Daemon(name("w1")) });
-    assert_eq!(read("crash web.1 exit 137"), Verb::Crash { task: name("web.1"), exit: Some(137) });
+    assert_same(read("kill w1"), LabCommand::Kill { target: KillTarget::Named(name("w1")) });
+    assert_same(read("kill w1 daemon"), LabCommand::Kill { target: KillTarget::Daemon(name("w1")) });
+    assert_same(read("crash web.1 exit 137"), LabCommand::Crash { task: name("web.1"), exit: Some(137) });
     let groups = vec![vec![name("m1"), name("m2")], vec![name("m3")], vec![name("w1")]];
-    assert_eq!(read("partition m1 m2|m3 | w1"), Verb::Partition { groups });
-    assert_eq!(read("cut m1->m2"), read("cut m1 -> m2"));
-    let (a, b) = (name("m1"), name("m2"));
-    assert_eq!(read("link m1 m2 down"), Verb::LinkState { a: a.clone(), b: b.clone(), state: LinkState::Down });
-    assert_eq!(
-        read("link m1 m2 flap=off"),
-        Verb::LinkState { a: a.clone(), b: b.clone(), state: LinkState::Flaps(None) }
+    assert_same(read("partition m1 m2|m3 | w1"), LabCommand::Partition { groups });
+    assert_same(read("cut m1->m2"), read("cut m1 -> m2"));
+    let link =
+        |state| LabCommand::Link { groups: vec![vec![name("m1")], vec![name("m2")]], change: LinkChange::State(state) };
+    assert_same(read("link m1 m2 down"), link(LinkState::Down));
+    assert_same(read("link m1 m2 flap=off"), link(LinkState::Flaps(None)));
+    assert_same(read("link m1 m2 flap=2s"), link(LinkState::Flaps(Some(Duration::from_secs(2)))));
+    assert_same(
+        read("clock w1 drift=-12.5ppm"),
+        LabCommand::Clock { host: name("w1"), change: ClockChange::Drift(-12_500) },
     );
-    let every = Some(Duration::from_secs(2));
-    assert_eq!(read("link m1 m2 flap=2s"), Verb::LinkState { a, b, state: LinkState::Flaps(every) });
-    assert_eq!(read("clock w1 drift=-12.5ppm"), Verb::Clock { host: name("w1"), change: ClockChange::Drift(-12_500) });
-    assert_eq!(
+    assert_same(
         read("clock w1 -1h"),
-        Verb::Clock { host: name("w1"), change: ClockChange::Jump(Duration::from_hours(-1)) }
+        LabCommand::Clock { host: name("w1"), change: ClockChange::Jump(Duration::from_hours(-1)) },
     );
-    assert_eq!(read("boot w1"), Verb::Boot { host: name("w1"), daemon: false });
-    assert_eq!(read("boot w1 daemon"), Verb::Boot { host: name("w1"), daemon: true });
-    let open = Verb::Open { url: name("http://w1"), host: name("w1"), port: 80, path: name("/"), times: 1 };
-    assert_eq!((read("open http://w1"), read("open w1")), (open.clone(), open));
-    assert_eq!(read("note it's \"done\""), Verb::Note { text: name("it's \"done\"") });
-    assert_eq!(read("note \"a; b\""), Verb::Note { text: name("a; b") });
-    assert_eq!(read("seek before-update"), Verb::Seek { to: SeekTarget::Mark(name("before-update")) });
-    assert_eq!(read("block w1 2377"), Verb::Block { host: name("w1"), port: 2377, out: false });
-    assert_eq!(read("block w1 2377 out"), Verb::Block { host: name("w1"), port: 2377, out: true });
-    assert_eq!(read("unblock"), Verb::Unblock { host: None, port: None });
+    assert_same(read("boot w1"), LabCommand::Boot { host: name("w1"), daemon: false });
+    assert_same(read("boot w1 daemon"), LabCommand::Boot { host: name("w1"), daemon: true });
+    let open = LabCommand::Open { url: Url { host: name("w1"), port: 80, path: name("/") }, times: 1, header: None };
+    assert_same((read("open http://w1"), read("open w1")), (open.clone(), open));
+    assert_same(read("note it's \"done\""), LabCommand::Note { text: name("it's \"done\"") });
+    assert_same(read("note \"a; b\""), LabCommand::Note { text: name("a; b") });
+    assert_same(read("seek before-update"), LabCommand::Seek { to: SeekTarget::Mark(name("before-update")) });
+    assert_same(read("block w1 2377"), LabCommand::Block { host: name("w1"), port: 2377, out: false });
+    assert_same(read("block w1 2377 out"), LabCommand::Block { host: name("w1"), port: 2377, out: true });
+    assert_same(read("unblock"), LabCommand::Unblock { host: None, port: None });
 }
 
 /// The verb accepts all keys in docs/reference/image-details.md except those for the command and the logs.
@@ -84,7 +87,8 @@ fn the_verb_image_takes_the_keys_of_a_scenario() {
     let keys: Vec<&str> = keys.flat_map(|cell| cell.split(", ")).map(|key| key.trim_matches('`')).collect();
     let missing: Vec<&str> = keys.iter().copied().filter(|key| !IMAGE_KEYS.contains(key)).collect();
     assert_eq!((keys.len(), missing), (29, vec!["command", "log", "log_errors", "log_every"]));
-    let Verb::Image { changes, .. } = read("image a:1 calls=http://db/,http://c:81/x breaks listen=80,443 probe=2s")
+    let LabCommand::Image { changes, .. } =
+        read("image a:1 calls=http://db/,http://c:81/x breaks listen=80,443 probe=2s")
     else {
         panic!("it is the verb image")
     };
@@ -183,7 +187,7 @@ fn verbs_take_the_line_raw_up_to_a_semicolon() {
     let line = "docker ps; wait until raft.quorum";
     let list = parse_script(line).unwrap();
     let command = list.commands()[1];
-    let Some(LabCommand::Verb(Verb::WaitUntil { at, .. })) = lab_command(command) else { panic!() };
+    let Some(LabCommand::WaitUntil { at, .. }) = lab_command(command) else { panic!() };
     assert_eq!(&line[command.span.start..][at.start..at.end], "raft.quorum");
 }
 

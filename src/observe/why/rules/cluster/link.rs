@@ -126,11 +126,8 @@ pub(in crate::observe::why::rules) fn finding(cx: &Context<'_>, poor: &PoorLinks
     };
     let finding = match poor.quality(cx.world) {
         Quality::Dead => Finding::error(t!(cause_dead_link, fault)),
-        quality if quality >= Quality::Unstable && carries_heartbeats => {
-            Finding::warning(t!(cause_poor_link, fault))
-        }
+        quality if quality >= Quality::Unstable && carries_heartbeats => Finding::warning(t!(cause_poor_link, fault)),
         _ => Finding::warning(t!(cause_poor_worker_link, fault)),
     };
     finding.naming([poor.id()]).advise(t!(next_heal)).run(poor.repair(cx.world))
 }
-

@@ -4,8 +4,8 @@
 
 use super::super::super::amount::decimal;
 use super::super::words::Arg;
-use super::super::{ClockChange, Verb};
-use super::{LabCommand, ParseResult, Reader, either, parse_with_days};
+use super::super::{ClockChange, LabCommand};
+use super::{ParseResult, Reader, either, parse_with_days};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::world::Clock;
@@ -15,7 +15,7 @@ impl Reader<'_> {
         let host = self.host()?;
         let arg = self.require(either(&["+DURATION", "-DURATION", "drift=Nppm", "ok"]))?;
         if arg.text == "ok" {
-            return Ok(LabCommand::ClockOk(host));
+            return Ok(LabCommand::Clock { host, change: ClockChange::Ok });
         }
         let change = if let Some(value) = arg.text.strip_prefix("drift=") {
             let (sign, number) = match value.strip_prefix('-') {
@@ -35,7 +35,7 @@ impl Reader<'_> {
         } else {
             return Err(self.error(arg.span, t!(argument_not_clock_change, word = arg.text)));
         };
-        Ok(LabCommand::Verb(Verb::Clock { host, change }))
+        Ok(LabCommand::Clock { host, change })
     }
 
     /// Parses a clock offset. A value that overflows a duration is reported as too large rather than malformed.

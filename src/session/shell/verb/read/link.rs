@@ -1,7 +1,7 @@
 //! Parses `link`, for one link, for those of a host, and for those between groups.
 
-use super::super::LinkChange;
-use super::{LabCommand, LinkState, ParseResult, Reader, Share, Verb};
+use super::super::{LinkChange, LinkSettings};
+use super::{LabCommand, LinkState, ParseResult, Reader, Share};
 use crate::engine::Duration;
 use crate::i18n::t;
 
@@ -13,16 +13,15 @@ impl Reader<'_> {
     pub(super) fn link(&mut self) -> ParseResult<LabCommand> {
         let groups = self.link_ends()?;
         self.no_operators()?;
-        if self.peek() == Some("ok") {
+        let change = if self.peek() == Some("ok") {
             self.take();
-            return Ok(LabCommand::Links(groups, LinkChange::Restore));
-        }
-        let hosts = groups.concat();
-        let verb = self.link_settings(hosts[0].clone(), hosts.get(1).cloned().unwrap_or_default())?;
-        if hosts.len() == 2 {
-            return Ok(LabCommand::Verb(verb));
-        }
-        Ok(LabCommand::Links(groups, LinkChange::Set(Box::new(verb))))
+            LinkChange::Restore
+        } else if let Some(state) = self.link_state()? {
+            LinkChange::State(state)
+        } else {
+            LinkChange::Settings(self.link_settings()?)
+        };
+        Ok(LabCommand::Link { groups, change })
     }
 
     /// Parses one host, two hosts or groups. A single host is a group of its own.
@@ -63,29 +62,26 @@ impl Reader<'_> {
         Ok(Some(state))
     }
 
-    fn link_settings(&mut self, a: String, b: String) -> ParseResult<Verb> {
-        if let Some(state) = self.link_state()? {
-            return Ok(Verb::LinkState { a, b, state });
-        }
-        let (mut latency, mut jitter, mut loss, mut duplicate, mut mtu) = (None, None, None, None, None);
+    fn link_settings(&mut self) -> ParseResult<LinkSettings> {
+        let mut settings = LinkSettings::default();
         let from = self.next;
         while let Some((key, value, span)) = self.setting(&["latency", "jitter", "loss", "duplicate", "mtu"])? {
             let share = || Share::parse(&value).ok_or_else(|| self.error(span, t!(argument_invalid_share, value)));
             match key.as_str() {
-                "latency" => latency = Some(self.duration(&value, span, true)?),
-                "jitter" => jitter = Some(self.duration(&value, span, true)?),
-                "loss" => loss = Some(share()?),
+                "latency" => settings.latency = Some(self.duration(&value, span, true)?),
+                "jitter" => settings.jitter = Some(self.duration(&value, span, true)?),
+                "loss" => settings.loss = Some(share()?),
                 "mtu" => {
                     let bytes = value.parse().ok().filter(|bytes| (576..=9_000).contains(bytes));
                     let invalid = || self.error(span, t!(argument_invalid_mtu, value));
-                    mtu = Some(bytes.ok_or_else(invalid)?);
+                    settings.mtu = Some(bytes.ok_or_else(invalid)?);
                 }
-                _ => duplicate = Some(share()?),
+                _ => settings.duplicate = Some(share()?),
             }
         }
         if self.next == from {
             self.require(t!(argument_link_setting))?;
         }
-        Ok(Verb::Link { a, b, latency, jitter, loss, duplicate, mtu })
+        Ok(settings)
     }
 }

@@ -1,10 +1,10 @@
 //! Parses `open` and `load`.
 
-use super::{Arg, LabCommand, ParseResult, Reader, Span, Verb, either};
+use super::{Arg, LabCommand, ParseResult, Reader, Span, either};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::session::shell::amount::Rate;
-use crate::session::shell::verb::{LoadOptions, RequestOptions};
+use crate::session::shell::verb::{LoadCommand, LoadOptions, Url};
 
 const LOAD_KEYS: [&str; 9] = ["rate", "for", "host", "from", "expect", "arrivals", "timeout", "retries", "backoff"];
 const MAX_RETRIES: u32 = 10;
@@ -14,26 +14,12 @@ const MAX_STATUS: u16 = 599;
 /// The longest `timeout` and `backoff`.
 const MAX_CLIENT_WAIT: Duration = Duration::from_minutes(10);
 
-/// A command for loads that run in the background.
-#[derive(Clone, Debug)]
-pub(crate) enum BackgroundCommand {
-    /// `load ... &`, with its [`Verb::Load`].
-    Start(Verb, RequestOptions),
-    List,
-    /// Stops the loads with these numbers, or all.
-    Stop(Vec<u32>),
-}
-
 /// Reads `200/s` or `10..200/s`: the highest rate, and the ends of a ramp.
 fn rate_or_ramp(text: &str) -> Option<(Rate, Option<(u32, u32)>)> {
     let Some((first, rest)) = text.split_once("..") else { return Some((Rate::parse(text)?, None)) };
     let (last, per) = rest.split_once('/')?;
     let (first, last): (u32, u32) = (first.parse().ok()?, last.parse().ok()?);
     Some((Rate::parse(&format!("{}/{per}", first.max(last)))?, Some((first, last))))
-}
-
-fn with_options(verb: Verb, options: RequestOptions) -> LabCommand {
-    if options == RequestOptions::default() { LabCommand::Verb(verb) } else { LabCommand::Request(verb, options) }
 }
 
 impl Reader<'_> {
@@ -58,8 +44,7 @@ impl Reader<'_> {
                 }
             }
         }
-        let verb = Verb::Open { url: url.text, host: url.host, port: url.port, path: url.path, times };
-        Ok(with_options(verb, RequestOptions { header, ..RequestOptions::default() }))
+        Ok(LabCommand::Open { url, times, header })
     }
 
     /// Removes the `&` that ends the line, if there is one. A URL may end in `&` itself.
@@ -82,14 +67,14 @@ impl Reader<'_> {
             let invalid = || self.error(arg.span, t!(argument_not_load, word = arg.text));
             numbers.push(arg.text.trim_start_matches('%').parse().map_err(|_| invalid())?);
         }
-        Ok(LabCommand::Background(BackgroundCommand::Stop(numbers)))
+        Ok(LabCommand::StopLoads(numbers))
     }
 
     pub(super) fn load(&mut self, background: bool) -> ParseResult<LabCommand> {
         // With settings, `stop` is the name of a host.
         let has_settings = self.args.iter().any(|arg| arg.text.contains('='));
         match self.peek() {
-            None if !background => return Ok(LabCommand::Background(BackgroundCommand::List)),
+            None if !background => return Ok(LabCommand::ListLoads),
             Some("stop") if !background && !has_settings => {
                 self.take();
                 return self.stop_loads();
@@ -142,13 +127,7 @@ impl Reader<'_> {
             return Err(self.error(end, t!(argument_endless_ramp)));
         }
         let length = length.unwrap_or_default();
-        let verb = Verb::Load { url: url.text, host: url.host, port: url.port, path: url.path, rate, length };
-        let options = RequestOptions { header, from, load };
-        Ok(if background {
-            LabCommand::Background(BackgroundCommand::Start(verb, options))
-        } else {
-            with_options(verb, options)
-        })
+        Ok(LabCommand::Load(LoadCommand { url, rate, length, header, from, options: load }))
     }
 
     fn url(&mut self, max_hosts: usize) -> ParseResult<Url> {
@@ -169,13 +148,6 @@ impl Reader<'_> {
         let hosts: ParseResult<Vec<_>> =
             host.splitn(max_hosts, ',').map(|name| self.host_word(name, arg.span)).collect();
         let host = hosts?.join(",");
-        Ok(Url { text: format!("http://{rest}"), host, port, path: path.to_string() })
+        Ok(Url { host, port, path: path.to_string() })
     }
-}
-
-struct Url {
-    text: String,
-    host: String,
-    port: u16,
-    path: String,
 }

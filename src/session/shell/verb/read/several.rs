@@ -1,6 +1,6 @@
 //! Parses `kill` and `boot` with several names.
 
-use super::{KillTarget, LabCommand, ParseResult, Reader, Verb};
+use super::{KillTarget, LabCommand, ParseResult, Reader};
 use crate::i18n::t;
 
 impl Reader<'_> {
@@ -28,9 +28,9 @@ impl Reader<'_> {
         for name in names {
             let text = format!("{} {name}{}", self.verb, if daemon { " daemon" } else { "" });
             let verb = match (is_kill, daemon) {
-                (true, true) => Verb::Kill { target: KillTarget::Daemon(name) },
-                (true, false) => Verb::Kill { target: KillTarget::Named(name) },
-                (false, _) => Verb::Boot { host: name, daemon },
+                (true, true) => LabCommand::Kill { target: KillTarget::Daemon(name) },
+                (true, false) => LabCommand::Kill { target: KillTarget::Named(name) },
+                (false, _) => LabCommand::Boot { host: name, daemon },
             };
             verbs.push((verb, text));
         }
