@@ -84,4 +84,3 @@ trial_control_plane_later = { $serving } The control plane needed { $time }.
 cause_leader_too_slow = { $lead } { $node } commits too late, but its heartbeats prevent an election.
 cause_requests_fail = Requests to { $service } fail on the way.
 cause_requests_slow = Requests to { $service } are slow.
-}.

@@ -59,7 +59,6 @@ verb_block_worker = { $host } is not a manager and does not listen on port { $po
 verb_nothing_to_unblock = Nothing to unblock: no ports are blocked.
 verb_travel_alone = `{ $name }` must be typed on a line of its own at the prompt
 verb_unblock_needs_host = missing host; use `unblock HOST PORT`
-# $verb: used by other locales.
 fault_error_not_running = the Docker daemon on { $host } is not running
 fault_error_paused = { $host } is already paused; run `resume { $host }` to resume it
 fault_error_clock = the clock on { $host } is already offset by { $offset }; the total offset is limited to 876000h (100 years)

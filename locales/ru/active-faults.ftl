@@ -75,4 +75,3 @@ trial_control_plane_later = { $serving } Управление — за { $time }
 cause_leader_too_slow = { $lead } { $node } не успевает фиксировать записи, но его heartbeat мешают выборам.
 cause_requests_fail = Запросы к { $service } теряются в пути.
 cause_requests_slow = Запросы к { $service } идут медленно.
-}.

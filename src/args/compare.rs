@@ -2,7 +2,7 @@
 
 use crate::scenario::compare::Axis;
 use crate::scenario::sweep::{Seeds, Shard};
-use crate::session::scheduling::POLICIES;
+use crate::swarm::scheduler::Policy;
 use std::num::NonZeroU16;
 use std::path::PathBuf;
 
@@ -61,6 +61,6 @@ fn policy_help() -> String {
          See `swarmlab docs compare`.\n\n\
          Examples:\n  swarmlab compare spread-or-pack\n  swarmlab compare workload-packing --policy swarm --policy binpack\n  \
          swarmlab compare load-packing --policy spread --policy binpack --vary rate=4,8,12",
-        POLICIES.join(", ")
+        Policy::built_in_names().join(", ")
     )
 }

@@ -17,7 +17,8 @@ use crate::scenario::compare::{Candidate, Comparison, Experiment, Grid, Sample};
 use crate::scenario::{MAX_GRID_RUNS, MAX_PROBLEMS_SHOWN, Override, Problem, Scenario, ScenarioErrors};
 use crate::session::rerun::Pinned;
 use crate::session::scheduling::scheduling_changes;
-use crate::session::scheduling::{POLICIES, blocking_order, named_order, order_of, score_line, unknown_order};
+use crate::session::scheduling::{blocking_order, named_order, order_of, score_line, unknown_order};
+use crate::swarm::scheduler::Policy;
 use crate::swarm::scheduler::QueueOrder;
 use crate::swarm::world::World;
 use crate::tui::questions::Question;
@@ -235,7 +236,7 @@ fn invalid_policy(argument: &str, problem: &str) -> String {
 fn parse_policy(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<(String, Vec<String>), String> {
     // A path may contain `+` too.
     let ends = || argument.match_indices('+').map(|(at, _)| at).chain([argument.len()]);
-    let end = ends().find(|end| POLICIES.contains(&&argument[..*end]) || Path::new(&argument[..*end]).is_file());
+    let end = ends().find(|end| Policy::named(&argument[..*end]).is_some() || Path::new(&argument[..*end]).is_file());
     if end.is_none() && matches!(argument.split_once(' '), Some(("policy" | "queue" | "rebalance", _))) {
         let settings = Pinned::parse(argument).map_err(|error| format!("--policy: {}", error.render(argument)))?;
         let Candidate { name, commands } = Candidate::of(&settings);
@@ -246,7 +247,7 @@ fn parse_policy(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<(String, Ve
     let name = path.file_stem().unwrap_or_default().to_string_lossy();
     let mut commands = match policy {
         OWN_POLICY => Vec::new(),
-        _ if POLICIES.contains(&policy) => vec![format!("policy {policy}")],
+        _ if Policy::named(policy).is_some() => vec![format!("policy {policy}")],
         _ if path.exists() || path.extension().is_some() => {
             inputs.push(path.to_owned());
             vec![expression_file(policy, "in this score", |source| score_line(&name, source))?]
@@ -255,11 +256,11 @@ fn parse_policy(argument: &str, inputs: &mut Vec<PathBuf>) -> Result<(String, Ve
             return Err(format!("`{policy}` is a queue order; add it to a policy, as in swarm+{policy}"));
         }
         _ => {
-            return Err(match nearest(policy, POLICIES) {
+            return Err(match nearest(policy, Policy::built_in_names().iter().map(String::as_str)) {
                 Some(near) => format!("unknown policy `{policy}`; did you mean `{near}`?"),
                 None => format!(
                     "unknown policy `{policy}`; expected a file, `{OWN_POLICY}` or one of {}",
-                    POLICIES.join(", ")
+                    Policy::built_in_names().join(", ")
                 ),
             });
         }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 pub(crate) const DEFAULT_PREFIX: u8 = 24;
 
 /// A host's only interface.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Interface {
     /// Addresses with their prefix lengths. The host's name resolves to the first.
     pub addresses: Vec<(Ipv4Addr, u8)>,

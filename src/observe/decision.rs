@@ -20,7 +20,7 @@ use super::words::{docker_name, docker_name_of};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::swarm::object::{Availability, NodeKey, NodeState, Service, Task, TaskKey, TaskState, TaskStatus};
-use crate::swarm::scheduler::{Filter, NodeVerdict, Policy, Scheduler, Strategy, Verdict};
+use crate::swarm::scheduler::{Filter, NodeVerdict, Policy, Scheduler, Verdict};
 use crate::swarm::store::{ChangeReason, Decision, State};
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
@@ -102,7 +102,7 @@ pub fn newest(world: &World, selector: &TaskSelector) -> Option<Placement> {
     }
     let placed = |event: &TraceEvent| match event {
         TraceEvent::Task { task, node: Some(node), why: ChangeReason::Placed(decision), service, .. } => {
-            Some((*task, *decision, node.clone(), service.clone()))
+            Some((*task, decision.clone(), node.clone(), service.clone()))
         }
         _ => None,
     };
@@ -189,7 +189,7 @@ fn earlier_in_turn(world: &World, state: &State, placement: &Placement) -> Vec<(
 fn scheduler(world: &World) -> Option<(Scheduler, &State)> {
     let (_, manager) = WorldView(world).leader()?;
     let mut scheduler = manager.leader.as_ref()?.scheduler()?.clone();
-    scheduler.set_strategy(world.env.strategy());
+    scheduler.set_policy(world.env.policy.clone());
     Some((scheduler, &manager.state))
 }
 
@@ -398,7 +398,7 @@ fn ranking_table(
     let (scheduler, state) = scheduler(world)?;
     // The four original policies get no score column, because scripts may rely on the table's layout.
     let mut scores = BTreeMap::new();
-    let scored = !matches!(world.env.strategy(), Strategy::Docker(_));
+    let scored = !world.env.policy.is_from_docker();
     if scored {
         scores = scheduler.scores(earlier, state, task, world.now());
         scores.retain(|node, _| !obstacles.contains_key(node));
@@ -420,7 +420,7 @@ fn ranking_table(
         let (filter, result) = verdict_cells(verdict, &obstacles);
         cells.push(filter);
         cells.extend(scored.then(|| match scores.get(&verdict.node) {
-            Some(Ok(values)) => world.env.strategy().score_text(values).to_text(),
+            Some(Ok(values)) => world.env.policy.score_text(values).to_text(),
             Some(Err(_)) => t!(policy_score_error),
             None => "-".to_text(),
         }));
@@ -449,7 +449,7 @@ fn ranking_table(
     }
     let best = verdicts.iter().filter(|verdict| verdict.verdict == Verdict::Rank(1));
     let tie = best.clone().count() > 1 && best.clone().any(|verdict| is_chosen(verdict.node));
-    if tie && !branches && nominated.is_none() && world.env.policy != Policy::Random {
+    if tie && !branches && nominated.is_none() && !world.env.policy.draws_nodes() {
         out.detail(match world.env.settings.shuffle_ties {
             true => t!(why_ties_random),
             false => t!(why_ties_by_name),
@@ -472,7 +472,7 @@ fn legend(verdicts: &[NodeVerdict], task: &Task, world: &World) -> Vec<Text> {
     if passed > 1 {
         lines.push(match world.env.policy {
             Policy::Swarm => t!(why_rank_legend, service = task.service_name),
-            _ => t!(why_policy_legend, policy = world.env.strategy().description()),
+            _ => t!(why_policy_legend, policy = world.env.policy.description()),
         });
     }
     lines

@@ -59,7 +59,7 @@ fn scaled_to(service: &Service) -> Option<u32> {
     (previous.mode != spec.mode && previous.api.task_template == spec.api.task_template).then_some(replicas)
 }
 
-fn change(world: &World, change: &Change, reason: ChangeReason) -> Text {
+fn change(world: &World, change: &Change, reason: &ChangeReason) -> Text {
     match change {
         Change::Cluster(_) => t!(entry_cluster),
         Change::Node(node) => t!(entry_node, name = world.env.name(node.host), state = node.status.state.as_str()),
@@ -90,7 +90,7 @@ fn changes(world: &World, entry: &Entry<Arc<Proposal>>, limit: usize) -> Vec<Tex
         EntryKind::Normal(proposal) => {
             let ProposalKind::Changes(changes) = &proposal.kind;
             let rest = (changes.len() > limit).then(|| t!(entry_more, count = changes.len() - limit));
-            changes.iter().take(limit).map(|(item, reason)| change(world, item, *reason)).chain(rest).collect()
+            changes.iter().take(limit).map(|(item, reason)| change(world, item, reason)).chain(rest).collect()
         }
     }
 }

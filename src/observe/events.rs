@@ -9,10 +9,10 @@ use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::{Mode, NodeState, UpdateState};
+use crate::swarm::world::World;
 use crate::swarm::world::databases::History;
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{AnyFault, FaultRole};
-use crate::swarm::world::{Fault, World};
+use crate::swarm::world::{Fault, FaultRole};
 
 /// One line of the event log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,6 +24,9 @@ pub(crate) struct Description {
 
 /// Whether a fault command always ends a fault, whatever the settings of the world.
 pub(crate) fn is_repair(fault: &Fault) -> bool {
+    if let Fault::Interface { new, .. } = fault {
+        return !new.unplugged && new.unreachable_address().is_none();
+    }
     matches!(
         fault,
         Fault::Boot(_)
@@ -32,6 +35,7 @@ pub(crate) fn is_repair(fault: &Fault) -> bool {
             | Fault::HealHosts(_)
             | Fault::Unblock(_)
             | Fault::UnblockPort { .. }
+            | Fault::Firewall { is_closed: false, .. }
             | Fault::LinkDown { down: false, .. }
             | Fault::LinkFlaps { every: None, .. }
             | Fault::Registry { change: RegistryChange::Up, .. }
@@ -53,12 +57,12 @@ pub(crate) fn restores(world: &World, fault: &Fault) -> bool {
 }
 
 /// What a fault does to the cluster. Defining an image or taking a backup only prepares something.
-pub(crate) fn role_of(world: &World, fault: &AnyFault) -> FaultRole {
+pub(crate) fn role_of(world: &World, fault: &Fault) -> FaultRole {
     match fault {
-        AnyFault::Private(fault) => fault.role(),
-        AnyFault::Released(Fault::Policy(_) | Fault::Image { .. } | Fault::Backup { .. }) => FaultRole::Setting,
-        AnyFault::Released(fault) if restores(world, fault) => FaultRole::Repair,
-        AnyFault::Released(_) => FaultRole::Failure,
+        Fault::Image { .. } | Fault::Backup { .. } => FaultRole::Setting,
+        _ if fault.is_scheduling() => FaultRole::Setting,
+        _ if restores(world, fault) => FaultRole::Repair,
+        _ => FaultRole::Failure,
     }
 }
 
@@ -173,11 +177,11 @@ pub(crate) fn describe(world: &World, record: &Record<TraceEvent>) -> Option<Des
         TraceEvent::SwarmStopped { host, error } => (t!(event_swarm_stopped, host = name(host)), Some(error.to_text())),
         TraceEvent::NotStarted { host, text } => (t!(event_swarm_not_started, host = name(host)), Some(text.to_text())),
         TraceEvent::Left { host } => (t!(event_left, host = name(host)), None),
-        TraceEvent::Candidate { host, term } => {
-            (t!(event_candidate, host = name(host), term), Some(election_reason(world, *host, *term)))
+        TraceEvent::Candidate { host, term, is_transfer } => {
+            (t!(event_candidate, host = name(host), term), Some(election_reason(*is_transfer)))
         }
         TraceEvent::Elected { host, term } => (t!(event_elected, host = name(host), term), None),
-        TraceEvent::Leads { host, term } => (t!(event_leads, host = name(host)), Some(t!(event_log_applied, term))),
+        TraceEvent::Leads { host, term, .. } => (t!(event_leads, host = name(host)), Some(t!(event_log_applied, term))),
         TraceEvent::SteppedDown { host, no_quorum, .. } => (
             t!(event_stepped_down, host = name(host)),
             Some(if *no_quorum { t!(event_no_quorum) } else { t!(event_higher_term) }),
@@ -272,9 +276,9 @@ pub(crate) fn describe(world: &World, record: &Record<TraceEvent>) -> Option<Des
     Some(Description { text, reason })
 }
 
-/// Why `host` became a candidate in `term`.
-pub(crate) fn election_reason(world: &World, host: HostId, term: u64) -> Text {
-    if world.env.is_transfer_election(host, term) { t!(event_leadership_transfer) } else { t!(event_election_timeout) }
+/// Why a member became a candidate.
+pub(crate) fn election_reason(is_transfer: bool) -> Text {
+    if is_transfer { t!(event_leadership_transfer) } else { t!(event_election_timeout) }
 }
 
 /// Strips the task id from a container name.

@@ -45,7 +45,7 @@ pub(crate) fn summary_text(world: &World) -> Text {
         t!(look_network, cuts = net.cuts().len(), blocked = net.blocked().chain(net.blocked_out()).count()),
     ];
     if world.env.policy != Policy::default() {
-        lines.push(t!(look_policy, policy = world.env.strategy().description()));
+        lines.push(t!(look_policy, policy = world.env.policy.description()));
     }
     if world.env.scheduling.queue.is_on() {
         lines.push(world.env.scheduling.queue.description());

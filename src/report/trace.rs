@@ -15,8 +15,8 @@ use crate::scenario::run::Run;
 use crate::scenario::sweep::Origin;
 use crate::swarm::api::time::rfc3339;
 use crate::swarm::object::Mode;
-use crate::swarm::scheduler::Policy;
 use crate::swarm::store::{ChangeReason, Decision};
+use crate::swarm::world::Fault;
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use serde_json::{Value, json};
@@ -41,7 +41,9 @@ pub fn trace_lines(run: &Run) -> String {
         });
         if let (Some(object), Value::Object(fields)) = (object.as_object_mut(), fields(world, &record.what)) {
             object.extend(fields);
-            object.extend(world.env.private_fault(record).map(|(_, fault)| ("fault".into(), fault.name().into())));
+            if let TraceEvent::Fault { fault, .. } = &record.what {
+                object.extend(fault_name(fault).map(|name| ("fault".into(), name.into())));
+            }
             object.extend(record.what.is_migration().then(|| ("by".into(), "rebalancer".into())));
         }
         let _ = writeln!(text, "{object}");
@@ -58,9 +60,9 @@ fn fields(world: &World, event: &TraceEvent) -> Value {
         TraceEvent::Fault { text, .. } | TraceEvent::Note { text } => json!({"text": &**text}),
         TraceEvent::DaemonUp { host: on } => json!({"host": host(on)}),
         TraceEvent::SwarmStopped { host: on, error } => json!({"host": host(on), "error": &**error}),
-        TraceEvent::Candidate { host: host_id, term }
+        TraceEvent::Candidate { host: host_id, term, .. }
         | TraceEvent::Elected { host: host_id, term }
-        | TraceEvent::Leads { host: host_id, term } => {
+        | TraceEvent::Leads { host: host_id, term, .. } => {
             json!({"host": host(host_id), "term": term})
         }
         TraceEvent::SteppedDown { host: host_id, term, no_quorum } => {
@@ -110,10 +112,10 @@ fn fields(world: &World, event: &TraceEvent) -> Value {
         TraceEvent::Task { service, slot, node, from, state, desired, err, why, .. } => json!({
             "service": &**service, "slot": slot, "node": node.as_deref(),
             "from": from.map(|(state, desired)| json!({"state": state.as_str(), "desired": desired.as_str()})),
-            "state": state.as_str(), "desired": desired.as_str(), "error": err.as_deref(), "why": reason(*why),
+            "state": state.as_str(), "desired": desired.as_str(), "error": err.as_deref(), "why": reason(why),
         }),
         TraceEvent::TaskRemoved { service, slot, why } => {
-            json!({"service": &**service, "slot": slot, "why": reason(*why)})
+            json!({"service": &**service, "slot": slot, "why": reason(why)})
         }
         TraceEvent::ContainerStarted { host: on, name, .. } => json!({"host": host(on), "container": &**name}),
         TraceEvent::ContainerEnded { host: on, name, code, oom, .. } => {
@@ -126,8 +128,23 @@ fn fields(world: &World, event: &TraceEvent) -> Value {
     }
 }
 
+/// The value of the key `fault`, for the faults that have one.
+fn fault_name(fault: &Fault) -> Option<&'static str> {
+    Some(match fault {
+        Fault::Interface { .. } => "interface",
+        Fault::DiskExhausted(_) => "disk_exhausted",
+        Fault::FullDiskLatency(..) => "disk",
+        Fault::Firewall { .. } => "firewall",
+        Fault::Policy(_) => "policy",
+        Fault::Rebalancer(_) => "rebalance",
+        Fault::Queue(_) => "queue",
+        Fault::Outage => "outage",
+        _ => return None,
+    })
+}
+
 /// The value of the `why` key. These strings are part of the format, whatever the Rust items are called.
-fn reason(why: ChangeReason) -> String {
+fn reason(why: &ChangeReason) -> String {
     let name = match why {
         ChangeReason::Placed(decision) => return placement(decision),
         ChangeReason::Restart(task) => return format!("Restart(TaskKey({}))", task.0),
@@ -139,7 +156,7 @@ fn reason(why: ChangeReason) -> String {
         ChangeReason::FillSlot => "FillSlot",
         ChangeReason::FillNode => "FillNode",
         ChangeReason::NodeUnfit => "NodeUnfit",
-        ChangeReason::Surplus => "Surplus",
+        ChangeReason::Surplus | ChangeReason::Rebalanced => "Surplus",
         ChangeReason::JobAgain => "JobAgain",
         ChangeReason::NonCompliant => "NonCompliant",
         ChangeReason::ScaleDown => "ScaleDown",
@@ -160,12 +177,13 @@ fn reason(why: ChangeReason) -> String {
     name.to_owned()
 }
 
-fn placement(Decision { at, candidates, of_service, active, stopped, policy }: Decision) -> String {
-    let policy = match policy {
-        Policy::Swarm => "Swarm",
-        Policy::Spread => "Spread",
-        Policy::Binpack => "Binpack",
-        Policy::Random => "Random",
+fn placement(Decision { at, candidates, of_service, active, stopped, policy }: &Decision) -> String {
+    let policy = match policy.as_deref().and_then(|definition| definition.split(' ').next()) {
+        None => "Swarm",
+        Some("spread") => "Spread",
+        Some("binpack") => "Binpack",
+        Some("random") => "Random",
+        Some(name) => name,
     };
     format!(
         "Placed(Decision {{ at: Time({}), candidates: {candidates}, of_service: {of_service}, active: {active}, \

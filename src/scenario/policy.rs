@@ -3,9 +3,7 @@
 use super::problem::Problem;
 use super::read::{File, Table};
 use super::text::SpannedText;
-use crate::session::scheduling::{
-    POLICIES, blocking_order, check_name, named_order, order_of, score_line, unknown_order,
-};
+use crate::session::scheduling::{blocking_order, check_name, named_order, order_of, score_line, unknown_order};
 use crate::session::shell::verb::parse_command;
 use crate::swarm::scheduler::{Policy, QueueOrder};
 
@@ -14,7 +12,7 @@ pub(super) fn read(file: &File, top: &Table) -> (Policy, Vec<String>) {
     let Some(table) = top.table("policy") else { return Default::default() };
     let (name, score, rebalance) = (table.text("placement"), table.text("score"), table.text("rebalance"));
     let queue = queue_line(&table);
-    let policy = name.as_ref().and_then(|name| Policy::named(&name.text));
+    let policy = name.as_ref().and_then(|name| Policy::named(&name.text)).filter(Policy::is_from_docker);
     let placement = match (name, score) {
         (name, Some(score)) => Some(custom(name, &score)),
         (Some(name), None) => policy.is_none().then(|| built_in(name)),
@@ -32,10 +30,13 @@ pub(super) fn read(file: &File, top: &Table) -> (Policy, Vec<String>) {
 }
 
 fn built_in(name: SpannedText) -> Result<String, Problem> {
-    if POLICIES.contains(&name.text.as_str()) {
+    if Policy::named(name.text.as_str()).is_some() {
         return Ok(format!("policy {}", name.text));
     }
-    let help = format!("use one of {}, or add a `score`; only \"swarm\" matches Docker Swarm", POLICIES.join(", "));
+    let help = format!(
+        "use one of {}, or add a `score`; only \"swarm\" matches Docker Swarm",
+        Policy::built_in_names().join(", ")
+    );
     Err(Problem::new(name.span, format!("unknown placement policy {:?}", name.text)).label("not recognised").help(help))
 }
 

@@ -22,13 +22,13 @@ use super::shell::{ShellError, Span, lab_command, parse_script};
 use super::{Input, Session, TerminalId};
 use crate::engine::Time;
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::{QueueOrder, Strategy};
+use crate::swarm::scheduler::{Policy, QueueOrder};
 use terminals::TerminalMap;
 
 /// Scheduling settings that are fixed for a whole rerun and override its own commands.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Pinned {
-    pub(crate) strategy: Option<Strategy>,
+    pub(crate) policy: Option<Policy>,
     pub(crate) queue: Option<QueueOrder>,
     pub(crate) rebalancing: Option<Rebalancing>,
     /// If set, faults typed at any other terminal are ignored.
@@ -37,7 +37,7 @@ pub(crate) struct Pinned {
 
 impl Pinned {
     pub(super) fn has_scheduling(&self) -> bool {
-        self.strategy.is_some() || self.queue.is_some() || self.rebalancing.is_some()
+        self.policy.is_some() || self.queue.is_some() || self.rebalancing.is_some()
     }
 
     /// Like [`Self::parse`], but an empty line pins nothing.
@@ -56,7 +56,7 @@ impl Pinned {
         let mut pinned = Self::default();
         for command in parse_script(line)?.commands() {
             match lab_command(command) {
-                Some(LabCommand::Scheduling(SchedulingCommand::Policy(chosen @ Some(_)))) => pinned.strategy = chosen,
+                Some(LabCommand::Scheduling(SchedulingCommand::Policy(chosen @ Some(_)))) => pinned.policy = chosen,
                 Some(LabCommand::Scheduling(SchedulingCommand::Rebalance(chosen @ Some(_)))) => {
                     pinned.rebalancing = chosen;
                 }
@@ -75,7 +75,7 @@ impl Session {
     /// Makes these settings, and keeps commands from changing them.
     pub(crate) fn pin(&mut self, pinned: &Pinned) {
         self.pinned = pinned.clone();
-        self.set_policy(self.world.env.strategy(), "policy");
+        self.set_policy(self.world.env.policy.clone(), "policy");
         if let Some(order) = &pinned.queue {
             self.set_queue_order(order.clone(), "queue");
         }

@@ -30,7 +30,7 @@ use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::ContainerId;
 use crate::swarm::world::event::ClientId;
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{AnyFault, DaemonState, Fault, PrivateFault, SWARM_PORT};
+use crate::swarm::world::{DaemonState, Fault, SWARM_PORT};
 use std::sync::Arc;
 
 /// The timeout of a `wait until` without `for up to`.
@@ -158,30 +158,24 @@ impl Session {
 
     /// Stops every container for good, without an input. Only for a session that is never recorded.
     pub(crate) fn destroy_application(&mut self) {
-        self.world.inject(PrivateFault::Outage, "outage").expect("an outage applies to any state");
+        self.world.inject(Fault::Outage, "outage").expect("an outage applies to any state");
     }
 
     /// Whether this is a rerun that leaves out a fault of this terminal.
-    pub(super) fn omits_fault(&self, id: TerminalId, fault: &AnyFault) -> bool {
+    pub(super) fn omits_fault(&self, id: TerminalId, fault: &Fault) -> bool {
         self.pinned.fault_terminal.is_some_and(|only| only != id) || self.is_spared(fault)
     }
 
     /// Injects a fault that was typed at a terminal.
-    pub(super) fn inject(
-        &mut self,
-        id: TerminalId,
-        fault: impl Into<AnyFault>,
-        text: &str,
-    ) -> Result<Option<Text>, Text> {
-        let fault = fault.into();
+    pub(super) fn inject(&mut self, id: TerminalId, fault: Fault, text: &str) -> Result<Option<Text>, Text> {
         if self.omits_fault(id, &fault) {
             return Ok(None);
         }
-        if let AnyFault::Released(Fault::Boot(host)) = &fault {
+        if let Fault::Boot(host) = &fault {
             self.reboots.remove(host);
         }
         // A rebooting host is off already, so a power cut only keeps it off.
-        if let AnyFault::Released(Fault::PowerCut(host)) = &fault
+        if let Fault::PowerCut(host) = &fault
             && self.reboots.remove(host).is_some()
             && self.world.host(*host).daemon == DaemonState::Off
         {
@@ -339,12 +333,12 @@ impl Session {
                 let host = self.host(host)?;
                 match state {
                     DiskState::Slow(latency) if self.world.keeps_disk_full(host) => {
-                        return self.inject(id, PrivateFault::FullDiskLatency(host, *latency), text);
+                        Fault::FullDiskLatency(host, *latency)
                     }
                     DiskState::Slow(latency) => Fault::Disk { host, latency: *latency },
                     DiskState::Ok => Fault::Disk { host, latency: self.world.env.settings.disk_latency },
                     DiskState::Full => Fault::DiskFull(host),
-                    DiskState::Exhausted => return self.inject(id, PrivateFault::DiskExhausted(host), text),
+                    DiskState::Exhausted => Fault::DiskExhausted(host),
                 }
             }
             LabCommand::Image { image, changes, server_keys } => {

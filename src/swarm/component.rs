@@ -41,6 +41,16 @@ pub enum Writer {
     Enforcer,
     /// The role manager.
     Roles,
+    /// Swarm does not have it.
+    Rebalancer,
+}
+
+impl Writer {
+    /// The number of the API or join request that is writing.
+    pub(crate) fn call(self) -> Option<u64> {
+        let (Self::Api(call) | Self::Join(call)) = self else { return None };
+        Some(call)
+    }
 }
 
 /// The orchestrators, each with its own restart supervisor.

@@ -137,6 +137,8 @@ pub struct Manager {
     role: Role,
     known_leader: MemberId,
     known_term: u64,
+    /// The term of the last election that a leadership transfer made it start.
+    transfer_term: Option<u64>,
     ticks: u64,
     /// The tick at which the CheckQuorum window last restarted: on election, membership change or leadership transfer.
     leads_since: u64,
@@ -174,6 +176,7 @@ impl Manager {
             role: Role::Follower,
             known_leader: crate::raft::NONE,
             known_term: 0,
+            transfer_term: None,
             ticks: 0,
             leads_since: 0,
             vote_checks: Vec::new(),
@@ -409,14 +412,15 @@ impl Manager {
 
     fn track_role(&mut self, cx: &mut Context<'_>) {
         let (role, leader, term) = (self.raft.role(), self.raft.leader(), self.raft.term());
+        let is_transfer = self.transfer_term == Some(term);
         if role == Role::Candidate && self.role == Role::Candidate && term != self.known_term {
-            cx.trace(Trace::Candidate { term });
+            cx.trace(Trace::Candidate { term, is_transfer });
         }
         let same_term = std::mem::replace(&mut self.known_term, term) == term;
         if role != self.role {
             let before = std::mem::replace(&mut self.role, role);
             match role {
-                Role::Candidate => cx.trace(Trace::Candidate { term }),
+                Role::Candidate => cx.trace(Trace::Candidate { term, is_transfer }),
                 Role::Leader => {
                     self.leads_since = self.ticks;
                     cx.trace(Trace::Elected { term });

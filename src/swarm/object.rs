@@ -14,7 +14,6 @@ pub(crate) mod key;
 mod network;
 mod node;
 pub(crate) mod pki;
-pub(crate) mod policy;
 mod resource;
 mod service;
 mod spec;

@@ -29,9 +29,9 @@ mod placement;
 mod policy;
 mod preference;
 mod queue;
+mod rank;
 mod ranking;
 mod size_index;
-mod strategy;
 #[cfg(test)]
 pub(crate) mod tests;
 mod ties;
@@ -44,9 +44,9 @@ pub(crate) use moves::MovePlanner;
 pub use mutant::Mutant;
 pub(crate) use neighbours::{CountBy, NodeTasks};
 pub(crate) use order::{QueueOrder, SortKey};
-use policy::Load;
 pub use policy::Policy;
-pub(crate) use strategy::{MAX_SCORE_TERMS, ScoreInput, ScorePart, Scorer, Strategy};
+pub(crate) use policy::{MAX_SCORE_TERMS, ScoreInput, ScorePart, Scorer};
+use rank::Load;
 pub use ties::Ties;
 
 use super::component::{LeaderTimer, Outbox, Writer};
@@ -79,7 +79,7 @@ const LIVE_STATES: RangeInclusive<TaskState> = TaskState::Pending..=TaskState::R
 #[derive(Clone, Debug)]
 pub struct Scheduler {
     ties: Ties,
-    strategy: Strategy,
+    policy: Policy,
     order: QueueOrder,
     /// The errors since the last [`Self::take_score_errors`].
     score_errors: Option<ScoreErrors>,
@@ -127,7 +127,7 @@ impl Scheduler {
     pub fn start(ties: Ties, state: &State, _now: Time, out: &mut Outbox) -> Self {
         let mut scheduler = Self {
             ties,
-            strategy: Strategy::Docker(Policy::default()),
+            policy: Policy::default(),
             order: QueueOrder::Off,
             score_errors: None,
             nominated: BTreeMap::new(),
@@ -163,8 +163,8 @@ impl Scheduler {
         scheduler
     }
 
-    pub(crate) fn set_strategy(&mut self, strategy: Strategy) {
-        self.strategy = strategy;
+    pub(crate) fn set_policy(&mut self, policy: Policy) {
+        self.policy = policy;
     }
 
     pub(crate) fn take_score_errors(&mut self) -> Option<ScoreErrors> {
@@ -364,14 +364,8 @@ impl Scheduler {
                 let mut confirmed = task.with_state(TaskState::Assigned, CONFIRMED, tx.now());
                 confirmed.status.applied_at = tx.now();
                 confirmed.assigned_generic = info.claim(&task.spec).unwrap_or_default().into();
-                let decision = Decision {
-                    at: tx.now(),
-                    candidates: 1,
-                    of_service,
-                    active,
-                    stopped: [0; 7],
-                    policy: Policy::Swarm,
-                };
+                let decision =
+                    Decision { at: tx.now(), candidates: 1, of_service, active, stopped: [0; 7], policy: None };
                 self.mirror.hold(&confirmed);
                 tx.put_task(confirmed, ChangeReason::Placed(decision));
             } else {
@@ -427,7 +421,7 @@ impl Scheduler {
         Placement {
             pipeline: self.pipeline_for(first.clone()),
             ranking: Ranking::new(
-                &self.strategy,
+                &self.policy,
                 first,
                 &self.mirror,
                 &tx.state().services,

@@ -13,7 +13,6 @@ pub(crate) mod cluster;
 mod daemon;
 pub(crate) mod databases;
 pub(crate) mod dataplane;
-mod detail;
 mod disk;
 mod distribution;
 pub(crate) mod edits;
@@ -47,8 +46,8 @@ pub use super::settings::Mutants;
 pub use super::settings::Settings;
 pub use check::InvariantViolation;
 pub use disk::{Disk, NodeIdentity};
+pub(crate) use fault::FaultRole;
 pub use fault::Flaps;
-pub(crate) use fault::{AnyFault, FaultRole, PrivateFault};
 pub use fault::{Backup, Fault};
 pub use host::{DaemonState, Host};
 pub(crate) use requests::probe::{Footprint, Obstacle, Probe, ProbeReply, ProbeResult, Prober, RatedLink, packet_word};
@@ -148,7 +147,7 @@ pub struct Env {
     calls: u64,
     /// While a user's write is being applied: the event that caused the request.
     pub(crate) request_cause: Option<EventId>,
-    details: Trace<detail::Detail>,
+    injections: Arc<Vec<fault::Injection>>,
     pub(crate) databases: Arc<databases::Databases>,
     edits: Arc<VecDeque<edits::Edit>>,
     /// Those of an earlier model while an attempt that was begun with it is replayed or resumed.

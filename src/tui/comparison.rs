@@ -14,7 +14,7 @@ use crate::session::rerun::{Pinned, Rerun, Settings};
 use crate::session::scheduling::named_order;
 use crate::session::shell::ShellError;
 use crate::session::{AssessmentCache, Session};
-use crate::swarm::scheduler::{QueueOrder, Strategy};
+use crate::swarm::scheduler::{Policy, QueueOrder};
 use crate::swarm::world::World;
 use serde::Serialize;
 use std::sync::Arc;
@@ -200,10 +200,10 @@ impl Reservation {
 
 /// The lines that a side can take, with their descriptions.
 fn policy_choices(world: &World, tried: &[String]) -> Vec<(String, Text)> {
-    let current = world.env.strategy();
-    let custom = matches!(current, Strategy::Custom { .. }).then_some(current);
-    let entry = |policy: Strategy| (format!("policy {}", policy.definition()), policy.description());
-    let mut entries: Vec<_> = Strategy::built_in().chain(custom).map(entry).collect();
+    let current = world.env.policy.clone();
+    let custom = matches!(current, Policy::Custom { .. }).then_some(current);
+    let entry = |policy: Policy| (format!("policy {}", policy.definition()), policy.description());
+    let mut entries: Vec<_> = Policy::built_in().chain(custom).map(entry).collect();
     entries.extend([
         ("policy roomy = node.cpu - node.cpu_reserved".into(), t!(scheduler_picker_score)),
         ("rebalance on-join".into(), t!(rebalance_on_join, budget = 1)),
@@ -251,7 +251,7 @@ impl Scheduling {
             (Some(comparison), _) => comparison.line(side).unwrap_or_default(),
             _ if side == 0 => "",
             (_, Some(question)) => question.alternative,
-            _ if world.env.strategy().name() == "swarm" => "policy binpack",
+            _ if world.env.policy.name() == "swarm" => "policy binpack",
             _ => "policy swarm",
         };
         let mut choices = policy_choices(world, &self.tried());

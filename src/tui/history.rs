@@ -12,7 +12,7 @@ use crate::net::HostId;
 use crate::observe::events::role_of;
 use crate::swarm::object::{Mode, TaskKey, TaskState, UpdateState};
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{AnyFault, Fault, FaultRole, World};
+use crate::swarm::world::{Fault, FaultRole, World};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -118,12 +118,8 @@ pub(super) fn push_change<T: PartialEq>(changes: &mut Vec<(Time, T)>, time: Time
 
 /// Tells faults from repairs and from settings, such as the definition of an image. `None` for any other record.
 fn fault_kind(world: &World, record: &Record<TraceEvent>) -> Option<Kind> {
-    let role = match (world.env.private_fault(record), &record.what) {
-        (Some((_, fault)), _) => fault.role(),
-        (None, TraceEvent::Fault { fault, .. }) => role_of(world, &AnyFault::Released((**fault).clone())),
-        _ => return None,
-    };
-    Some(match role {
+    let TraceEvent::Fault { fault, .. } = &record.what else { return None };
+    Some(match role_of(world, fault) {
         FaultRole::Failure => Kind::Fault,
         FaultRole::Repair => Kind::Repair,
         FaultRole::Setting => Kind::Other,
@@ -292,7 +288,7 @@ impl EventHistory {
 
     fn track_leader(&mut self, world: &World, record: &Record<TraceEvent>) {
         match &record.what {
-            TraceEvent::Candidate { host, term } => self.last_candidacy = Some((record.at, *host, *term)),
+            TraceEvent::Candidate { host, term, .. } => self.last_candidacy = Some((record.at, *host, *term)),
             TraceEvent::Elected { host, term } => {
                 let same_election =
                     |(_, candidate, candidate_term): &(Time, HostId, u64)| (candidate, candidate_term) == (host, term);

@@ -36,7 +36,7 @@ pub(super) struct Leaders {
 impl Leaders {
     pub fn index(&mut self, world: &World, record: &Record<TraceEvent>) {
         match &record.what {
-            TraceEvent::Leads { host, .. } => self.begin(world, record, *host),
+            TraceEvent::Leads { host, lineage, members, .. } => self.begin(world, record, *host, *lineage, *members),
             TraceEvent::NewCluster { host } => self.recovering = Some(*host),
             TraceEvent::MemberAdded { host, members, .. } | TraceEvent::MemberRemoved { host, members, .. } => {
                 self.lanes
@@ -65,8 +65,7 @@ impl Leaders {
         }
     }
 
-    fn begin(&mut self, world: &World, record: &Record<TraceEvent>, host: HostId) {
-        let (lineage, members) = world.env.led_group(record).unwrap_or((LineageId(0), usize::MAX));
+    fn begin(&mut self, world: &World, record: &Record<TraceEvent>, host: HostId, lineage: LineageId, members: usize) {
         let is_recovery = self.recovering.take_if(|recovering| *recovering == host).is_some();
         let own = self.lanes.iter().position(|lane| lane.lineage == Some(lineage));
         let is_free =

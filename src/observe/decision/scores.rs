@@ -4,7 +4,7 @@ use super::{Placement, earlier_in_turn, scheduler, spread};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::swarm::object::{NodeKey, TaskKey};
-use crate::swarm::scheduler::{NodeVerdict, Policy, ScorePart, Strategy, Verdict};
+use crate::swarm::scheduler::{NodeVerdict, Policy, ScorePart, Verdict};
 use crate::swarm::store::State;
 use crate::swarm::world::World;
 use std::collections::BTreeMap;
@@ -62,11 +62,11 @@ impl NodeScores {
         if !task.spec.preferences.is_empty() {
             spread::rank_within_branches(&mut verdicts);
         }
-        let strategy = world.env.strategy();
-        let mut parts = strategy.score_parts();
+        let policy = world.env.policy.clone();
+        let mut parts = policy.score_parts();
         let mut scores = scheduler.scores(&earlier, state, task, world.now());
         // Swarm's count of failures is usually zero on every node.
-        if strategy == Strategy::Docker(Policy::Swarm) && scores.values().flatten().all(|values| values[0] == "0") {
+        if policy == Policy::Swarm && scores.values().flatten().all(|values| values[0] == "0") {
             parts.remove(0);
             scores.values_mut().flatten().for_each(|values| drop(values.remove(0)));
         }
@@ -74,7 +74,7 @@ impl NodeScores {
         let tie_break = match selected {
             None => None,
             Some(_) if scheduler.nominated_node(task.key) == selected => Some(t!(score_by_rebalancer)),
-            Some(_) if strategy.draws_nodes() => Some(t!(score_drawn)),
+            Some(_) if policy.draws_nodes() => Some(t!(score_drawn)),
             Some(_) if !task.spec.preferences.is_empty() => Some(t!(score_by_preference)),
             Some(node) => tie_break(world, &verdicts, node).or_else(|| {
                 let winner = verdicts.iter().find(|verdict| verdict.node == node)?;
@@ -84,8 +84,8 @@ impl NodeScores {
         };
         Some(Self {
             task: task.key,
-            policy: strategy.name().to_owned(),
-            includes_task: strategy.scores_with_task(),
+            policy: policy.name().to_owned(),
+            includes_task: policy.scores_with_task(),
             world: made.map(|_| Arc::new(world.clone())),
             decided: made.map(|made| made.decision.at),
             state: Arc::new(scheduler.state_after(&earlier, state)),

@@ -102,15 +102,9 @@ impl TaskEvent {
 
 /// The reason for a task event, where the label does not already give it.
 pub(crate) fn task_reason(world: &World, record: &Record<TraceEvent>) -> Option<Text> {
-    if let TraceEvent::Task { why: ChangeReason::Placed(decision), state: TaskState::Assigned, .. } = &record.what
-        && decision.policy != Policy::Swarm
-        && let Some(strategy) = world.env.decided_by(record.at)
-    {
-        return Some(t!(event_reason_policy, policy = strategy.description()));
-    }
     if let TraceEvent::Task { why: ChangeReason::Placed(decision), state: TaskState::Assigned, task, by_node, .. } =
         &record.what
-        && (decision.policy == Policy::Swarm && !by_node)
+        && (decision.policy.is_none() && !by_node)
         && has_preferences(world, *task)
     {
         return Some(t!(event_reason_preference));
@@ -149,12 +143,12 @@ pub(crate) fn reason(event: &TraceEvent, node_problem: impl Fn(TaskKey) -> Optio
         (Event::RemovalRequested, ChangeReason::ScaleDown) => t!(event_reason_scale_down),
         (Event::RemovalRequested, ChangeReason::JobAgain) => t!(event_reason_job),
         (Event::RemovalRequested, _) => t!(event_reason_service_removed),
-        (Event::Assigned, ChangeReason::Placed(Decision { policy: Policy::Swarm, .. })) if *by_node => {
+        (Event::Assigned, ChangeReason::Placed(Decision { policy: None, .. })) if *by_node => {
             t!(event_reason_preassigned)
         }
-        (Event::Assigned, ChangeReason::Placed(Decision { policy: Policy::Swarm, .. })) => t!(event_reason_spread),
-        (Event::Assigned, ChangeReason::Placed(Decision { policy, .. })) => {
-            t!(event_reason_policy, policy = policy.description())
+        (Event::Assigned, ChangeReason::Placed(Decision { policy: None, .. })) => t!(event_reason_spread),
+        (Event::Assigned, ChangeReason::Placed(Decision { policy: Some(policy), .. })) => {
+            t!(event_reason_policy, policy = Policy::describe(policy))
         }
         (Event::Pending | Event::Failed | Event::Rejected, _) => err.as_ref()?.to_text(),
         _ => return None,

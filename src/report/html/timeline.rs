@@ -3,12 +3,12 @@
 use super::assessment;
 use super::chart::{bar, lane, percent, tick};
 use crate::engine::{Duration, Time};
+use crate::observe::events::is_repair;
 use crate::observe::release::traced_state;
 use crate::observe::{Root, View, WorldView};
 use crate::scenario::run::{Execution, RunOptions};
 use crate::scenario::{Run, Scenario};
 use crate::swarm::object::UpdateState;
-use crate::swarm::world::FaultRole;
 use crate::swarm::world::World;
 use crate::swarm::world::fault::Fault;
 use crate::swarm::world::record::TraceEvent;
@@ -149,14 +149,8 @@ fn latency_lane(world: &World, axis: Axis) -> Option<Value> {
 
 fn fault_lane(world: &World, axis: Axis) -> Value {
     let bars = world.env.trace.iter().filter_map(|record| {
-        let (text, (height, class)) = match &record.what {
-            TraceEvent::Fault { text, fault } => (&**text, fault_style(fault)?),
-            _ => match world.env.private_fault(record).map(|(text, fault)| (text, fault.role()))? {
-                (text, FaultRole::Failure) => (text, FAILURE),
-                (text, FaultRole::Repair) => (text, RECOVERY),
-                (_, FaultRole::Setting) => return None,
-            },
-        };
+        let TraceEvent::Fault { text, fault } = &record.what else { return None };
+        let (height, class) = fault_style(fault)?;
         Some(bar((axis.at(record.at), axis.at(record.at)), height, class, &format!("{}: {text}", record.at)))
     });
     lane("Faults (red), recoveries (green), and link, disk, clock or registry changes (amber)", 28, bars.collect())
@@ -169,22 +163,16 @@ const RECOVERY: Style = (0.4, "good");
 
 fn fault_style(fault: &Fault) -> Option<Style> {
     Some(match fault {
-        Fault::Policy(_) | Fault::Backup { .. } => return None,
-        Fault::Boot(_)
-        | Fault::Resume(_)
-        | Fault::Heal
-        | Fault::HealHosts(_)
-        | Fault::Unblock(_)
-        | Fault::UnblockPort { .. }
-        | Fault::Restore { .. }
-        | Fault::LinkDown { down: false, .. }
-        | Fault::LinkFlaps { every: None, .. } => RECOVERY,
+        Fault::Backup { .. } => return None,
+        _ if fault.is_scheduling() => return None,
         Fault::Disk { .. }
         | Fault::Link { .. }
         | Fault::ClockJump { .. }
         | Fault::ClockDrift { .. }
         | Fault::Registry { .. }
         | Fault::Image { .. } => (0.7, "warn"),
+        Fault::Restore { .. } => RECOVERY,
+        _ if is_repair(fault) => RECOVERY,
         _ => FAILURE,
     })
 }

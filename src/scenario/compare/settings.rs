@@ -2,13 +2,13 @@
 
 use super::Candidate;
 use crate::session::rerun::Pinned;
-use crate::swarm::scheduler::Strategy;
+use crate::swarm::scheduler::Policy;
 
 impl Candidate {
     /// The candidate that makes these settings. Its name has the form `POLICY+OPTION`.
     pub(crate) fn of(settings: &Pinned) -> Self {
-        let mut words = vec![settings.strategy.as_ref().map_or(Self::SCENARIO, Strategy::name).to_owned()];
-        let mut commands = Vec::from_iter(settings.strategy.iter().map(|it| format!("policy {}", it.definition())));
+        let mut words = vec![settings.policy.as_ref().map_or(Self::SCENARIO, Policy::name).to_owned()];
+        let mut commands = Vec::from_iter(settings.policy.iter().map(|it| format!("policy {}", it.definition())));
         if let Some(order) = &settings.queue {
             // A plain `off` is that of the rebalancer.
             words.push(if order.is_on() { order.words().join("+") } else { "queue=off".to_owned() });

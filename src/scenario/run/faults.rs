@@ -4,7 +4,7 @@ use crate::engine::Time;
 use crate::observe::events::role_of;
 use crate::session::undisturbed::DISRUPTIONS;
 use crate::session::{CompletedCommand, Session};
-use crate::swarm::world::{AnyFault, FaultRole, PrivateFault, World};
+use crate::swarm::world::{Fault, FaultRole, World};
 
 /// The most commands in a [`listing`].
 const MAX_LISTED: usize = 20;
@@ -31,9 +31,9 @@ pub(crate) fn of(session: &Session) -> Vec<(Time, String)> {
     faults
 }
 
-fn description(world: &World, command: &str, fault: &AnyFault) -> String {
+fn description(world: &World, command: &str, fault: &Fault) -> String {
     match fault {
-        AnyFault::Private(PrivateFault::Firewall { host, port, is_closed }) => {
+        Fault::Firewall { host, port, is_closed } => {
             format!("ufw on {} {} port {port}", world.env.name(*host), if *is_closed { "closes" } else { "opens" })
         }
         _ => command.to_owned(),

@@ -9,7 +9,7 @@ use crate::observe::{WorldView, nearest};
 use crate::predicate::{NameKind, TextTest};
 use crate::session::{CompletedCommand, Session};
 use crate::swarm::daemon::image::{catalogue_name, familiar, repository, tagged};
-use crate::swarm::world::{AnyFault, Fault, FaultRole};
+use crate::swarm::world::{Fault, FaultRole};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -224,15 +224,13 @@ impl Ledger {
     pub(super) fn services_stayed_defined(&self, fault: Time, session: &Session) -> bool {
         let world = session.world();
         let is_worker = |host: &HostId| world.host(*host).disk.raft.is_none();
-        let spares_managers = |(_, _, fault): (Time, &str, &AnyFault)| match fault {
-            AnyFault::Released(Fault::Crash { .. } | Fault::Unhealthy { .. } | Fault::Registry { .. }) => true,
-            AnyFault::Released(
-                Fault::PowerCut(host)
-                | Fault::KillDaemon(host)
-                | Fault::StopHost(host)
-                | Fault::StopDaemon(host)
-                | Fault::Pause(host),
-            ) => is_worker(host),
+        let spares_managers = |(_, _, fault): (Time, &str, &Fault)| match fault {
+            Fault::Crash { .. } | Fault::Unhealthy { .. } | Fault::Registry { .. } => true,
+            Fault::PowerCut(host)
+            | Fault::KillDaemon(host)
+            | Fault::StopHost(host)
+            | Fault::StopDaemon(host)
+            | Fault::Pause(host) => is_worker(host),
             _ => role_of(world, fault) != FaultRole::Failure,
         };
         !self.has_gap

@@ -66,7 +66,7 @@ impl Scenario {
         settings.gossip = daemon.gossip;
         settings.ipvs = !daemon.without_ipvs;
         settings.port_teardown = daemon.port_teardown.unwrap_or(settings.port_teardown);
-        settings.policy = self.policy;
+        settings.policy = self.policy.clone();
         settings.shuffle_ties = self.ties == Ties::Shuffled;
         #[cfg(any(test, feature = "mutants"))]
         {

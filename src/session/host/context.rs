@@ -8,7 +8,7 @@ use crate::session::interpreter::host_system;
 use crate::session::{Session, Terminal, TerminalId};
 use crate::shell::{Environment, System};
 use crate::swarm::rules::Rules;
-use crate::swarm::world::{AnyFault, DaemonState, World};
+use crate::swarm::world::{DaemonState, Fault, World};
 use std::sync::Arc;
 
 /// The world, the hosts' files and the terminal that runs a program. Other terminals and the recording are out of reach.
@@ -81,12 +81,12 @@ impl<'a> Context<'a> {
     }
 
     /// Whether this is a rerun that leaves out the fault.
-    pub(super) fn omits(&self, fault: &AnyFault) -> bool {
+    pub(super) fn omits(&self, fault: &Fault) -> bool {
         self.session.omits_fault(self.terminal, fault)
     }
 
     /// Injects a fault as if the lab command `text` had been typed.
-    pub(super) fn inject(&mut self, fault: impl Into<AnyFault>, text: &str) -> Result<(), Text> {
+    pub(super) fn inject(&mut self, fault: Fault, text: &str) -> Result<(), Text> {
         self.session.inject(self.terminal, fault, text)?;
         Ok(())
     }

@@ -7,7 +7,7 @@ use super::ssh::SSH_PORT;
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::swarm::network::{DATA_PORT, ESP_PROTOCOL, GOSSIP_PORT};
-use crate::swarm::world::PrivateFault;
+use crate::swarm::world::Fault;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
@@ -298,7 +298,7 @@ fn apply_firewall(context: &mut Context, host: HostId, firewall: &mut Firewall) 
             true if firewall.blocked.remove(&port) && is_blocked => (false, format!("unblock {name} {port}")),
             _ => continue,
         };
-        if let Err(error) = context.inject(PrivateFault::Firewall { host, port, is_closed }, &text) {
+        if let Err(error) = context.inject(Fault::Firewall { host, port, is_closed }, &text) {
             context.terminal().reject(1, error);
         }
     }

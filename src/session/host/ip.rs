@@ -6,7 +6,7 @@ use crate::net::{HostId, Interface};
 use crate::session::files::USER_ID;
 use crate::session::terminal::notice;
 use crate::swarm::object::Subnet;
-use crate::swarm::world::{Host, PrivateFault};
+use crate::swarm::world::{Fault, Host};
 use std::net::Ipv4Addr;
 
 /// An exit status and the lines for stderr.
@@ -92,7 +92,8 @@ fn try_run(context: &mut Context, args: &[String]) -> Result<String, Failure> {
     if context.world().host(host).disk.node.is_none() {
         interface.advertised = interface.addresses.first().map(|(address, _)| *address);
     }
-    let fault = PrivateFault::Interface(host, interface).into();
+    let was_unplugged = context.world().env.net.interface(host).unplugged;
+    let fault = Fault::Interface { host, new: interface, was_unplugged };
     if !context.omits(&fault) {
         // `why` reruns faults from another host.
         let text = format!("ssh {} ip {}", context.world().env.name(host), args.join(" "));

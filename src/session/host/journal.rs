@@ -90,7 +90,7 @@ fn entry<'a>(world: &World, host: HostId, leader: Option<HostId>, event: &'a Tra
         TraceEvent::SwarmStopped { host: at, error } if *at == host => {
             ("error", format!("cluster exited with error: {error}"), None)
         }
-        TraceEvent::Candidate { host: at, term } if *at == host => {
+        TraceEvent::Candidate { host: at, term, .. } if *at == host => {
             info(format!("{name} became candidate at term {term}"))
         }
         TraceEvent::Elected { host: at, term } if *at == host => info(format!("{name} became leader at term {term}")),

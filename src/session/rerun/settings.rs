@@ -2,13 +2,13 @@
 
 use super::Pinned;
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::{Policy, QueueOrder, Strategy};
+use crate::swarm::scheduler::{Policy, QueueOrder};
 use crate::swarm::world::World;
 
 /// A policy, a queue order and a rebalancer.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Settings {
-    strategy: Strategy,
+    policy: Policy,
     queue: QueueOrder,
     rebalancing: Rebalancing,
 }
@@ -16,18 +16,18 @@ pub(crate) struct Settings {
 impl Settings {
     /// Those of Docker Swarm.
     pub(crate) fn swarm() -> Self {
-        Self { strategy: Strategy::Docker(Policy::Swarm), queue: QueueOrder::Off, rebalancing: Rebalancing::default() }
+        Self { policy: Policy::Swarm, queue: QueueOrder::Off, rebalancing: Rebalancing::default() }
     }
 
     pub(crate) fn of(world: &World) -> Self {
         let scheduling = &world.env.scheduling;
-        Self { strategy: world.env.strategy(), queue: scheduling.queue.clone(), rebalancing: scheduling.rebalancing }
+        Self { policy: world.env.policy.clone(), queue: scheduling.queue.clone(), rebalancing: scheduling.rebalancing }
     }
 
     /// These settings, except for those that are pinned.
     pub(crate) fn with(self, pinned: Pinned) -> Self {
         Self {
-            strategy: pinned.strategy.unwrap_or(self.strategy),
+            policy: pinned.policy.unwrap_or(self.policy),
             queue: pinned.queue.unwrap_or(self.queue),
             rebalancing: pinned.rebalancing.unwrap_or(self.rebalancing),
         }
@@ -35,7 +35,7 @@ impl Settings {
 
     /// What must be set in a scenario that has the settings `own`. A feature that is off in both is left out.
     pub(crate) fn changes_to(&self, own: &Self) -> Pinned {
-        let mut changes = Pinned { strategy: Some(self.strategy.clone()), ..Pinned::default() };
+        let mut changes = Pinned { policy: Some(self.policy.clone()), ..Pinned::default() };
         if self.queue.is_on() || own.queue.is_on() {
             changes.queue = Some(self.queue.clone());
         }
@@ -47,6 +47,6 @@ impl Settings {
 
     /// Whether no expression of the user is among them.
     pub(crate) fn are_built_in(&self) -> bool {
-        !matches!(self.strategy, Strategy::Custom { .. }) && self.queue.is_built_in()
+        !matches!(self.policy, Policy::Custom { .. }) && self.queue.is_built_in()
     }
 }

@@ -5,7 +5,7 @@ use crate::observe::events::role_of;
 use crate::predicate::{Condition, Watcher};
 use crate::session::terminal::Process;
 use crate::session::{CompletedCommand, Session, TerminalId};
-use crate::swarm::world::{AnyFault, Fault, FaultRole, PrivateFault, World};
+use crate::swarm::world::{Fault, FaultRole, World};
 use std::collections::{BTreeMap, VecDeque};
 
 /// The Docker commands that act like a fault or its recovery.
@@ -34,14 +34,18 @@ pub(crate) enum Disruption {
 }
 
 impl Disruption {
-    pub(crate) fn of_fault(world: &World, fault: &AnyFault) -> Option<Self> {
+    pub(crate) fn of_fault(world: &World, fault: &Fault) -> Option<Self> {
         if role_of(world, fault) != FaultRole::Failure {
             return None;
         }
         Some(match fault {
-            AnyFault::Released(Fault::Block { .. } | Fault::BlockOut { .. })
-            | AnyFault::Released(Fault::Link { .. } | Fault::LinkDown { .. } | Fault::LinkFlaps { .. })
-            | AnyFault::Private(PrivateFault::Firewall { .. } | PrivateFault::Interface(..)) => Self::Setting,
+            Fault::Block { .. }
+            | Fault::BlockOut { .. }
+            | Fault::Link { .. }
+            | Fault::LinkDown { .. }
+            | Fault::LinkFlaps { .. }
+            | Fault::Firewall { .. }
+            | Fault::Interface { .. } => Self::Setting,
             _ => Self::Fault,
         })
     }
@@ -93,10 +97,10 @@ impl Session {
     }
 
     /// Whether a fault is left out. So is the repair of one that was, because its error could end a script.
-    pub(in crate::session) fn is_spared(&self, fault: &AnyFault) -> bool {
+    pub(in crate::session) fn is_spared(&self, fault: &Fault) -> bool {
         let Some(undisturbed) = &self.undisturbed else { return false };
         let disruption = Disruption::of_fault(&self.world, fault);
-        disruption.is_some_and(|it| undisturbed.omits(it, self.world.now())) || !self.world.accepts(fault)
+        disruption.is_some_and(|it| undisturbed.omits(it, self.world.now())) || self.world.check_fault(fault).is_err()
     }
 
     /// Whether the command that a terminal is starting is left out.

@@ -47,7 +47,7 @@ impl Session {
     }
 
     fn inject_links(&mut self, id: TerminalId, mut faults: Vec<Fault>, text: &str) {
-        faults.retain(|fault| !self.omits_fault(id, &fault.clone().into()));
+        faults.retain(|fault| !self.omits_fault(id, fault));
         if !faults.is_empty() {
             self.world.inject_links(faults, self.terminals[id.0].host, text);
             self.note_write(id);

@@ -10,23 +10,10 @@ use crate::session::{Session, TerminalId};
 use crate::shell::syntax::Kind;
 use crate::shell::{LocatedError, Span};
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::{QueueOrder, Strategy};
+use crate::swarm::scheduler::{Policy, QueueOrder};
 use crate::swarm::store::Key;
-use crate::swarm::world::PrivateFault;
+use crate::swarm::world::Fault;
 use std::sync::Arc;
-
-/// The names of the built-in scheduling policies, the default first.
-pub const POLICIES: [&str; 9] = [
-    "swarm",
-    "spread",
-    "binpack",
-    "random",
-    "least-allocated",
-    "most-allocated",
-    "balanced",
-    "power-of-two",
-    "zone-aware",
-];
 
 const MAX_NAME_CHARS: usize = 40;
 
@@ -85,7 +72,7 @@ fn without_comment(line: &str) -> &str {
 
 /// Checks the name of a user-defined policy.
 pub(crate) fn check_name(name: &str) -> Result<(), Text> {
-    if POLICIES.contains(&name) {
+    if Policy::named(name).is_some() {
         return Err(t!(argument_built_in_policy, name));
     }
     check_spelling(name)
@@ -106,8 +93,8 @@ fn check_spelling(name: &str) -> Result<(), Text> {
     Ok(())
 }
 
-pub(in crate::session) fn custom(name: &str, source: &str) -> Result<Strategy, LocatedError> {
-    Ok(Strategy::Custom {
+pub(in crate::session) fn custom(name: &str, source: &str) -> Result<Policy, LocatedError> {
+    Ok(Policy::Custom {
         name: name.into(),
         scorer: Arc::new(Score::parse(source)?),
         usage: Arc::default(),
@@ -140,31 +127,31 @@ pub(crate) fn unknown_order(name: &str) -> Text {
 impl Session {
     /// Sets the queue order, unless another is pinned.
     pub(in crate::session) fn set_queue_order(&mut self, order: QueueOrder, line: &str) {
-        let setting = PrivateFault::Queue(self.pinned.queue.clone().unwrap_or(order));
+        let setting = Fault::Queue(self.pinned.queue.clone().unwrap_or(order));
         self.change_scheduling(setting, line);
     }
 
     /// Sets the policy, unless another is pinned.
-    pub(in crate::session) fn set_policy(&mut self, strategy: Strategy, line: &str) {
-        let setting = PrivateFault::Policy(self.pinned.strategy.clone().unwrap_or(strategy));
+    pub(in crate::session) fn set_policy(&mut self, policy: Policy, line: &str) {
+        let setting = Fault::Policy(self.pinned.policy.clone().unwrap_or(policy));
         self.change_scheduling(setting, line);
     }
 
     /// Configures the rebalancer, unless its settings are pinned.
     pub(in crate::session) fn set_rebalancer(&mut self, rebalancing: Rebalancing, line: &str) {
-        let setting = PrivateFault::Rebalancer(self.pinned.rebalancing.unwrap_or(rebalancing));
+        let setting = Fault::Rebalancer(self.pinned.rebalancing.unwrap_or(rebalancing));
         self.change_scheduling(setting, line);
     }
 
-    fn change_scheduling(&mut self, setting: PrivateFault, line: &str) {
-        let (name, definition, now) = (self.policy_name(), self.world.env.strategy().definition(), self.world.now());
+    fn change_scheduling(&mut self, setting: Fault, line: &str) {
+        let (name, definition, now) = (self.policy_name(), self.world.env.policy.definition(), self.world.now());
         let order = self.world.env.scheduling.queue.clone();
         let rebalancing = self.world.env.scheduling.rebalancing;
         self.world.inject(setting, line).expect("scheduling settings apply to any state");
         let mut stores = self.world.manager_hosts().filter_map(|host| host.manager.as_ref());
         let has_had_tasks = stores.any(|manager| manager.state.tasks.next_key().index() > 0);
         let has_changed = name != self.policy_name()
-            || definition != self.world.env.strategy().definition()
+            || definition != self.world.env.policy.definition()
             || order != self.world.env.scheduling.queue
             || rebalancing != self.world.env.scheduling.rebalancing;
         if has_had_tasks && has_changed && self.earlier_policies.last().is_none_or(|(_, until)| *until < now) {
@@ -175,7 +162,7 @@ impl Session {
     /// The names of the current policy and queue order, and whether the rebalancer is on.
     fn policy_name(&self) -> String {
         let env = &self.world.env;
-        let mut name = env.strategy().name().to_owned();
+        let mut name = env.policy.name().to_owned();
         if env.scheduling.queue.is_on() {
             name = format!("{name} + {}", env.scheduling.queue.words().join(" + "));
         }
@@ -200,7 +187,7 @@ impl Session {
     /// Runs a command that was parsed from `line`, and describes the resulting setting.
     pub(super) fn run_scheduling(&mut self, id: TerminalId, command: SchedulingCommand, line: &str) -> Text {
         let description = match command {
-            SchedulingCommand::Policy(None) => return self.world.env.strategy().description(),
+            SchedulingCommand::Policy(None) => return self.world.env.policy.description(),
             SchedulingCommand::Rebalance(None) => return self.world.env.scheduling.rebalancing.description(),
             SchedulingCommand::Queue(None) => return self.world.env.scheduling.queue.description(),
             SchedulingCommand::Queue(Some(chosen)) => {

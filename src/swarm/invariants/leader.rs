@@ -114,8 +114,8 @@ impl LeaderChecks {
                 Change::Task(new) => {
                     let old = before.tasks.get(new.key);
                     let found = match old {
-                        None => self.check_created(new, *reason, before, tx, &mut created),
-                        Some(old) => self.check_updated(old, new, *reason, before, tx, &created),
+                        None => self.check_created(new, reason, before, tx, &mut created),
+                        Some(old) => self.check_updated(old, new, reason, before, tx, &created),
                     };
                     let event = Event::Task { old: old.cloned(), new: Some(new.clone()) };
                     violation = violation
@@ -178,7 +178,7 @@ impl LeaderChecks {
     fn check_created(
         &mut self,
         new: &Task,
-        reason: ChangeReason,
+        reason: &ChangeReason,
         before: &State,
         tx: &Transaction<'_>,
         created: &mut BTreeMap<SlotKey, TaskKey>,
@@ -186,7 +186,7 @@ impl LeaderChecks {
         let service = tx.state().services.get(new.service)?;
         let slot = slot_of(new, service);
         self.dirty_slots.insert(slot);
-        match reason {
+        match *reason {
             ChangeReason::Restart(old) | ChangeReason::NodeInvalid(old) => {
                 self.check_restart(before.tasks.get(old)?, new, service, before, tx)
             }
@@ -289,7 +289,7 @@ impl LeaderChecks {
         &mut self,
         old: &Task,
         new: &Task,
-        reason: ChangeReason,
+        reason: &ChangeReason,
         before: &State,
         tx: &Transaction<'_>,
         created: &BTreeMap<SlotKey, TaskKey>,
@@ -302,7 +302,7 @@ impl LeaderChecks {
         if old.desired == TaskState::Ready && matches!(new.desired, TaskState::Running | TaskState::Complete) {
             return self.check_started(new, before, tx.now());
         }
-        if reason == ChangeReason::Update && new.desired == TaskState::Shutdown && old.desired < TaskState::Shutdown {
+        if *reason == ChangeReason::Update && new.desired == TaskState::Shutdown && old.desired < TaskState::Shutdown {
             return self.check_shutdown(new, tx, created);
         }
         None

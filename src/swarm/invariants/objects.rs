@@ -20,7 +20,11 @@ const DYNAMIC_PORTS: std::ops::RangeInclusive<u16> = 30_000..=32_767;
 pub(super) type InvariantViolation = (&'static str, String);
 
 /// Checks one change. `state` includes the change.
-pub(in crate::swarm) fn check_change(event: &Event, reason: ChangeReason, state: &State) -> Option<InvariantViolation> {
+pub(in crate::swarm) fn check_change(
+    event: &Event,
+    reason: &ChangeReason,
+    state: &State,
+) -> Option<InvariantViolation> {
     match event {
         Event::Task { old: None, new: Some(new) } => check_created(new, state),
         Event::Task { old: Some(old), new: Some(new) } => check_task_update(old, new, reason, state),
@@ -60,7 +64,7 @@ fn check_created(task: &Task, state: &State) -> Option<InvariantViolation> {
 }
 
 /// Checks a task update: a placement is valid (invariants 11 and 13), and an orchestrator's write changes something.
-fn check_task_update(old: &Task, new: &Task, reason: ChangeReason, state: &State) -> Option<InvariantViolation> {
+fn check_task_update(old: &Task, new: &Task, reason: &ChangeReason, state: &State) -> Option<InvariantViolation> {
     if matches!(reason, ChangeReason::Placed(_)) && new.status.state == TaskState::Assigned {
         let node = new.node.and_then(|node| state.nodes.get(node))?;
         return check_placement(new, node, state);
@@ -118,13 +122,13 @@ fn host_ports(ports: &[PortConfig]) -> impl Iterator<Item = (Protocol, u16)> {
 }
 
 /// Invariants 17 and 18.
-fn check_service_update(old: &Service, new: &Service, reason: ChangeReason) -> Option<InvariantViolation> {
+fn check_service_update(old: &Service, new: &Service, reason: &ChangeReason) -> Option<InvariantViolation> {
     let iteration = |service: &Service| service.job_status.map(|status| status.iteration);
     if iteration(new) < iteration(old) {
         return violated("a job's iteration never goes back", old.name().to_string());
     }
     let (from, to) = (state_of(&old.update_status), state_of(&new.update_status));
-    let rolled_back = to == Some(UpdateState::RollbackStarted) || reason == ChangeReason::Request;
+    let rolled_back = to == Some(UpdateState::RollbackStarted) || *reason == ChangeReason::Request;
     if new.spec_version < old.spec_version && !rolled_back {
         return violated("a spec's version goes back by a rollback only", old.name().to_string());
     }
@@ -141,10 +145,10 @@ fn state_of(status: &Option<UpdateStatus>) -> Option<UpdateState> {
     status.as_ref().map(|status| status.state)
 }
 
-fn is_valid_transition(from: Option<UpdateState>, to: Option<UpdateState>, reason: ChangeReason) -> bool {
+fn is_valid_transition(from: Option<UpdateState>, to: Option<UpdateState>, reason: &ChangeReason) -> bool {
     use UpdateState::{Completed, Paused, RollbackCompleted, RollbackPaused, RollbackStarted, Updating};
     match (from, to) {
-        _ if reason == ChangeReason::Request => matches!(to, None | Some(RollbackStarted)),
+        _ if *reason == ChangeReason::Request => matches!(to, None | Some(RollbackStarted)),
         _ if from == to => true,
         (None, Some(Updating)) | (Some(Updating), Some(Completed | Paused | RollbackStarted)) => true,
         (Some(RollbackStarted), Some(RollbackCompleted | RollbackPaused)) => true,

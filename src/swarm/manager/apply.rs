@@ -94,7 +94,7 @@ impl Manager {
         {
             let Staged { mut state, event } = *staged;
             state.index = entry.index;
-            cx.report(invariants::check_change(&event, changes[0].1, &state));
+            cx.report(invariants::check_change(&event, &changes[0].1, &state));
             return (state, vec![event]);
         }
         let mut state = (*self.state).clone();
@@ -107,7 +107,7 @@ impl Manager {
             let event = state.apply(change);
             if is_leader {
                 // This check needs the store as it is between two changes.
-                cx.report(invariants::check_change(&event, *reason, &state));
+                cx.report(invariants::check_change(&event, reason, &state));
             }
             events.push(event);
         }

@@ -14,7 +14,7 @@ use crate::swarm::object::{Cluster, Id, Role};
 use crate::swarm::rebalancer::Rebalancing;
 use crate::swarm::rpc::{Body, JoinRequest, Packet, PacketPool};
 use crate::swarm::rules::Rules;
-use crate::swarm::scheduler::{Policy, QueueOrder, ScoreErrors, Strategy};
+use crate::swarm::scheduler::{Policy, QueueOrder, ScoreErrors};
 use crate::swarm::settings::Settings;
 use crate::swarm::store::{Event, Lineage, LineageId, Proposal, State};
 use std::collections::{BTreeMap, VecDeque};
@@ -28,9 +28,7 @@ pub(crate) struct Context<'a> {
     pub(crate) clock: &'a Clock,
     pub(crate) seed: Seed,
     pub(crate) settings: &'a Settings,
-    pub(crate) policy: Policy,
-    /// The exact choice within the policy's family, if one was made.
-    pub(crate) strategy: Option<&'a Strategy>,
+    pub(crate) policy: &'a Policy,
     pub(crate) rebalancing: &'a Rebalancing,
     pub(crate) queue_order: &'a QueueOrder,
     /// Read-only, for checking the manager's own connections. Messages are sent as outputs.
@@ -91,10 +89,9 @@ pub(crate) enum Output {
 /// An event for the trace.
 #[derive(Clone, Debug)]
 pub(crate) enum Trace {
-    Candidate { term: Term },
-    TransferElection { term: Term },
+    Candidate { term: Term, is_transfer: bool },
     Elected { term: Term },
-    Leads { term: Term },
+    Leads { term: Term, lineage: LineageId, members: usize },
     SteppedDown { term: Term, no_quorum: bool },
     MemberAdded { peer: HostId, members: usize },
     MemberRemoved { peer: HostId, members: usize },
@@ -103,7 +100,6 @@ pub(crate) enum Trace {
     SnapshotTaken { index: Index },
     SnapshotSent { peer: HostId, index: Index },
     SnapshotRestored { index: Index },
-    SchedulerTurn,
     ScoreErrors(ScoreErrors),
     Migrations(u64),
 }
@@ -165,10 +161,6 @@ impl Context<'_> {
     #[inline]
     pub(super) fn monotonic(&self) -> Time {
         self.clock.monotonic(self.now)
-    }
-
-    pub(super) fn strategy(&self) -> Strategy {
-        Strategy::resolve(self.policy, self.strategy)
     }
 
     #[inline]

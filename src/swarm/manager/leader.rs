@@ -44,8 +44,8 @@ const MAX_BATCH_CHANGES: usize = 200;
 pub struct Leader {
     /// The Raft term. Timers from other terms are ignored.
     pub term: Term,
-    waiting: VecDeque<TurnHolder>,
-    queued: BTreeSet<TurnHolder>,
+    waiting: VecDeque<Writer>,
+    queued: BTreeSet<Writer>,
     turn: Option<WriteTurn>,
     /// The dispatcher, which serves the agents' sessions.
     pub dispatcher: Dispatcher,
@@ -72,31 +72,9 @@ struct ControlLoops {
     rebalancer: Rebalancer,
 }
 
-/// A component that can hold the write turn: one of SwarmKit's, or the rebalancer, which Swarm does not have.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum TurnHolder {
-    SwarmKit(Writer),
-    Rebalancer,
-}
-
-impl TurnHolder {
-    fn writer(self) -> Option<Writer> {
-        match self {
-            Self::SwarmKit(writer) => Some(writer),
-            Self::Rebalancer => None,
-        }
-    }
-
-    /// The number of the API or join request that is writing.
-    fn call(self) -> Option<u64> {
-        let (Writer::Api(call) | Writer::Join(call)) = self.writer()? else { return None };
-        Some(call)
-    }
-}
-
 #[derive(Clone, Debug)]
 struct WriteTurn {
-    holder: TurnHolder,
+    holder: Writer,
     /// The ID of the proposal in flight.
     proposal: u64,
     since: Time,
@@ -134,11 +112,7 @@ impl Leader {
         self.loops.as_mut().map(|loops| &mut loops.roles)
     }
 
-    fn request_turn(&mut self, writer: Writer) {
-        self.enqueue(TurnHolder::SwarmKit(writer));
-    }
-
-    fn enqueue(&mut self, holder: TurnHolder) {
+    fn request_turn(&mut self, holder: Writer) {
         if self.queued.insert(holder) {
             self.waiting.push_back(holder);
         }
@@ -194,7 +168,7 @@ impl Leader {
 
     /// Whether the scheduler still holds the write turn that began at `since`.
     pub fn scheduler_writes(&self, since: Time) -> bool {
-        self.turn.as_ref().is_some_and(|turn| turn.holder.writer() == Some(Writer::Scheduler) && turn.since == since)
+        self.turn.as_ref().is_some_and(|turn| turn.holder == Writer::Scheduler && turn.since == since)
     }
 }
 
@@ -204,7 +178,7 @@ impl Manager {
     pub(super) fn leader_start(&mut self, cx: &mut Context<'_>) {
         let now = cx.monotonic();
         let term = self.raft.term();
-        cx.trace(Trace::Leads { term });
+        cx.trace(Trace::Leads { term, lineage: self.lineage, members: self.state.members.len() });
         // The dispatcher can start before the cluster object exists; it is idle until then.
         let dispatcher = Dispatcher::start(cx.seed, term, &self.state, now, cx.loops);
         let mut leader = Leader {
@@ -239,7 +213,7 @@ impl Manager {
         };
         let allocator = Allocator::start(&state, now, cx.loops);
         let mut scheduler = Scheduler::start(ties, &state, now, cx.loops);
-        scheduler.set_strategy(cx.strategy());
+        scheduler.set_policy(cx.policy.clone());
         scheduler.set_draws(cx.seed.stream("scheduler.random", &(cx.host, leader.term)));
         let reaper = Reaper::start(&state, now, cx.loops);
         let wall = cx.clock.wall(cx.now);
@@ -375,7 +349,7 @@ impl Manager {
                 if loops.rebalancer.is_due(now) {
                     // The scheduler goes first, so that Pending tasks are placed before running ones move.
                     cx.loops.turns.drain(..).for_each(|writer| leader.request_turn(writer));
-                    leader.enqueue(TurnHolder::Rebalancer);
+                    leader.request_turn(Writer::Rebalancer);
                 }
             }
             (LeaderTimer::Reaper, Some(loops)) => loops.reaper.on_timer(state, now, cx.loops),
@@ -423,7 +397,7 @@ impl Manager {
     fn grant_next(&mut self, cx: &mut Context<'_>) {
         let Some(leader) = &self.leader else { return };
         // Only API requests need the membership view.
-        let is_api_request = matches!(leader.waiting.front(), Some(TurnHolder::SwarmKit(Writer::Api(_))));
+        let is_api_request = matches!(leader.waiting.front(), Some(Writer::Api(_)));
         let view = if is_api_request { self.members_view() } else { MembersView::default() };
         let Some(leader) = &mut self.leader else { return };
         let Some(holder) = leader.waiting.pop_front() else { return };
@@ -431,14 +405,14 @@ impl Manager {
         let now = cx.now;
         let mut tx = Transaction::new(&self.state, cx.clock.monotonic(now)).shown(cx.clock.wall(now));
         match (holder, &mut leader.loops) {
-            (TurnHolder::SwarmKit(Writer::Setup), _) => controlapi::setup(&mut tx, cx.setup, cx.recovery, cx.ids),
-            (TurnHolder::SwarmKit(Writer::Dispatcher), _) => {
+            (Writer::Setup, _) => controlapi::setup(&mut tx, cx.setup, cx.recovery, cx.ids),
+            (Writer::Dispatcher, _) => {
                 if cx.rules.attachments_are_tasks {
                     leader.dispatcher.drop_unschedulable_attachments(&self.state);
                 }
                 leader.dispatcher.write(&mut tx);
             }
-            (TurnHolder::SwarmKit(Writer::Authority), _) => {
+            (Writer::Authority, _) => {
                 leader.ca.write(&mut tx, cx.ids);
                 for (host, certificate) in leader.ca.signed.drain(..) {
                     let node = tx.state().nodes.values().find(|node| node.id == certificate.node);
@@ -446,39 +420,38 @@ impl Manager {
                     cx.audit(Audit::Signed { certificate: Box::new(certificate), role, to: host });
                 }
             }
-            (TurnHolder::SwarmKit(Writer::Api(number) | Writer::Join(number)), _) => {
+            (Writer::Api(number) | Writer::Join(number), _) => {
                 if let Some(call) = leader.calls.get_mut(&number) {
                     call.execute(&mut tx, &view, cx);
                 }
             }
-            (TurnHolder::SwarmKit(Writer::Roles), Some(loops)) => loops.roles.write(&mut tx),
-            (TurnHolder::SwarmKit(Writer::Allocator), Some(loops)) => loops.allocator.write(&mut tx),
-            (TurnHolder::SwarmKit(Writer::Scheduler), Some(loops)) => {
-                cx.trace(Trace::SchedulerTurn);
-                loops.scheduler.set_strategy(cx.strategy());
+            (Writer::Roles, Some(loops)) => loops.roles.write(&mut tx),
+            (Writer::Allocator, Some(loops)) => loops.allocator.write(&mut tx),
+            (Writer::Scheduler, Some(loops)) => {
+                loops.scheduler.set_policy(cx.policy.clone());
                 loops.scheduler.set_queue_order(cx.queue_order);
                 loops.scheduler.write(&mut tx);
                 if let Some(errors) = loops.scheduler.take_score_errors() {
                     cx.trace(Trace::ScoreErrors(errors));
                 }
             }
-            (TurnHolder::SwarmKit(Writer::Reaper), Some(loops)) => loops.reaper.write(&mut tx),
-            (TurnHolder::Rebalancer, Some(ControlLoops { scheduler, orchestrators, rebalancer, .. })) => {
-                scheduler.set_strategy(cx.strategy());
+            (Writer::Reaper, Some(loops)) => loops.reaper.write(&mut tx),
+            (Writer::Rebalancer, Some(ControlLoops { scheduler, orchestrators, rebalancer, .. })) => {
+                scheduler.set_policy(cx.policy.clone());
                 rebalancer.write(scheduler, orchestrators, &mut tx, cx.ids, cx.loops);
                 scheduler.take_score_errors().into_iter().for_each(|errors| cx.trace(Trace::ScoreErrors(errors)));
             }
-            (TurnHolder::SwarmKit(writer), Some(loops)) => loops.orchestrators.write(writer, &mut tx, cx.ids, cx.loops),
+            (writer, Some(loops)) => loops.orchestrators.write(writer, &mut tx, cx.ids, cx.loops),
             (_, None) => {}
         }
         if let Some(loops) = &leader.loops {
-            let violation = leader.checks.check_proposal(&self.state, &tx, holder.writer(), &loops.orchestrators);
+            let violation = leader.checks.check_proposal(&self.state, &tx, Some(holder), &loops.orchestrators);
             cx.report(violation);
         }
         let (mut first_batch, staged) = tx.finish();
         self.staged = staged;
         let mut rest: VecDeque<Vec<(Change, ChangeReason)>> = VecDeque::new();
-        if first_batch.len() > MAX_BATCH_CHANGES && holder.call().is_none() && holder.writer() != Some(Writer::Setup) {
+        if first_batch.len() > MAX_BATCH_CHANGES && holder.call().is_none() && holder != Writer::Setup {
             let mut changes = first_batch.split_off(MAX_BATCH_CHANGES).into_iter().peekable();
             first_batch.shrink_to_fit();
             while changes.peek().is_some() {
@@ -551,22 +524,22 @@ impl Manager {
         }
     }
 
-    fn finish_turn(&mut self, holder: TurnHolder, cx: &mut Context<'_>) {
+    fn finish_turn(&mut self, holder: Writer, cx: &mut Context<'_>) {
         let (state, now) = (&*self.state, cx.monotonic());
         let Some(leader) = &mut self.leader else { return };
         match (holder, &mut leader.loops) {
-            (TurnHolder::SwarmKit(Writer::Setup), None) => return self.start_control_loops(cx),
-            (TurnHolder::SwarmKit(Writer::Dispatcher), _) => leader.dispatcher.written(state, now, cx.loops),
-            (TurnHolder::SwarmKit(Writer::Authority), _) => leader.ca.written(),
-            (TurnHolder::SwarmKit(Writer::Api(number) | Writer::Join(number)), _) => {
+            (Writer::Setup, None) => return self.start_control_loops(cx),
+            (Writer::Dispatcher, _) => leader.dispatcher.written(state, now, cx.loops),
+            (Writer::Authority, _) => leader.ca.written(),
+            (Writer::Api(number) | Writer::Join(number), _) => {
                 if let Some(call) = leader.calls.remove(&number) {
                     let response = call.response.map_or_else(|| Err(lost_leadership()), |response| (*response).clone());
                     self.leader_reply(call.reply, response, call.grant, cx);
                 }
                 return;
             }
-            (TurnHolder::Rebalancer, Some(loops)) => cx.trace(Trace::Migrations(loops.rebalancer.written())),
-            (TurnHolder::SwarmKit(writer), Some(loops)) => loops.orchestrators.written(writer, now, cx.loops),
+            (Writer::Rebalancer, Some(loops)) => cx.trace(Trace::Migrations(loops.rebalancer.written())),
+            (writer, Some(loops)) => loops.orchestrators.written(writer, now, cx.loops),
             (_, None) => {}
         }
         self.leader_drain(cx);

@@ -107,7 +107,7 @@ impl Manager {
         let is_transfer = message.kind == MessageKind::TimeoutNow;
         self.raft.receive(message);
         if is_transfer && self.raft.term() > term {
-            cx.trace(Trace::TransferElection { term: self.raft.term() });
+            self.transfer_term = Some(self.raft.term());
         }
         if leased && self.raft.term() != term {
             cx.audit(Audit::LeaseBroken(elapsed));

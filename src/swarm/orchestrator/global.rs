@@ -228,7 +228,9 @@ impl Global {
         }
         let mut steps = Vec::new();
         let mut slots = Vec::new();
-        let stop = |reason| move |task: &Arc<Task>| Step::SetDesired(task.key, TaskState::Shutdown, reason);
+        let stop = |reason: ChangeReason| {
+            move |task: &Arc<Task>| Step::SetDesired(task.key, TaskState::Shutdown, reason.clone())
+        };
         for node in self.nodes.values() {
             let tasks = by_node.remove(&Some(node.key)).unwrap_or_default();
             if !node_matches(&service.spec.task.constraints, node) {

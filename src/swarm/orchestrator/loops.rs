@@ -144,8 +144,9 @@ impl Orchestrators {
         ids: &mut Ids,
         out: &mut Outbox,
     ) -> Arc<Task> {
-        tx.put_task(old.with_desired(TaskState::Shutdown), ChangeReason::Surplus);
-        let key = task::create(service, SlotId::numbered(old.slot), TaskState::Ready, ChangeReason::Surplus, tx, ids);
+        tx.put_task(old.with_desired(TaskState::Shutdown), ChangeReason::Rebalanced);
+        let key =
+            task::create(service, SlotId::numbered(old.slot), TaskState::Ready, ChangeReason::Rebalanced, tx, ids);
         let new = tx.state().tasks.get(key).expect("it was just created").clone();
         self.replicated.replacement.supervisor.delay_start(&new, Some(old), Duration::ZERO, tx.now(), out);
         new

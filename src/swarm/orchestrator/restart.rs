@@ -125,7 +125,7 @@ impl Supervisor {
         } else {
             ChangeReason::NodeInvalid(old.key)
         };
-        tx.put_task(old.with_desired(TaskState::Shutdown), reason);
+        tx.put_task(old.with_desired(TaskState::Shutdown), reason.clone());
         if !self.should_restart(old) {
             return;
         }

@@ -8,7 +8,7 @@
 use super::Scheduler;
 use super::filter::Filter;
 use super::node_info::{NodeInfo, host_ports};
-use super::policy::{Load, Rank};
+use super::rank::{Load, Rank};
 use super::ranking::Ranking;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
@@ -93,7 +93,7 @@ impl Scheduler {
         now: Time,
     ) -> BTreeMap<NodeKey, Result<Vec<String>, String>> {
         let mirror = self.with_placements(placed, state).mirror;
-        let ranking = Ranking::new(&self.strategy, task, &mirror, &state.services, &mut self.neighbours.clone(), now);
+        let ranking = Ranking::new(&self.policy, task, &mirror, &state.services, &mut self.neighbours.clone(), now);
         let score = |&key: &NodeKey| Some((key, ranking.score(mirror.nodes.get(key)?, mirror.load(task.service, key))));
         mirror.order.iter().filter_map(score).collect()
     }
@@ -109,7 +109,7 @@ impl Scheduler {
         now: Time,
     ) -> bool {
         let mirror = self.with_placements(placed, state).mirror;
-        let ranking = Ranking::new(&self.strategy, task, &mirror, &state.services, &mut self.neighbours.clone(), now);
+        let ranking = Ranking::new(&self.policy, task, &mirror, &state.services, &mut self.neighbours.clone(), now);
         let best = ranking.rank_in(&mirror, winner.node);
         let rivals = verdicts.iter().filter(|it| matches!(it.verdict, Verdict::Rank(_)) && it.branch == winner.branch);
         rivals.map(|rival| ranking.rank_in(&mirror, rival.node)).any(|rank| rank.terms == best.terms && rank > best)
@@ -174,7 +174,7 @@ impl Scheduler {
         let pipeline = self.pipeline_for(task.clone());
         let counts = self.mirror.service_counts(task.service);
         let ranking =
-            Ranking::new(&self.strategy, task, &self.mirror, &state.services, &mut self.neighbours.clone(), now);
+            Ranking::new(&self.policy, task, &self.mirror, &state.services, &mut self.neighbours.clone(), now);
         let mut ranks: Vec<Rank> = Vec::new();
         let mut verdicts = Vec::new();
         for info in self.mirror.order.iter().filter_map(|&key| self.mirror.nodes.get(key)) {

@@ -8,7 +8,7 @@
 
 use super::natural::natural_cmp;
 use super::node_info::NodeInfo;
-use super::policy::Load;
+use super::rank::Load;
 use super::ties::MapSlots;
 use crate::engine::Time;
 use crate::swarm::object::{Node, NodeKey, ServiceKey, Task, TaskKey, TaskState};

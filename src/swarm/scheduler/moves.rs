@@ -3,7 +3,7 @@
 use super::Scheduler;
 use super::mirror::Mirror;
 use super::neighbours::Services;
-use super::policy::Rank;
+use super::rank::Rank;
 use super::ranking::{Ranking, ScoreErrors};
 use crate::engine::Time;
 use crate::swarm::object::constraint::label_of;
@@ -73,8 +73,8 @@ impl<'a> MovePlanner<'a> {
     fn cheapest(&mut self, task: &Arc<Task>, nodes: &[NodeKey]) -> Option<(Cost, NodeKey)> {
         self.settled.release(task);
         let mirror = &self.settled;
-        let Scheduler { strategy, neighbours, .. } = &mut *self.scheduler;
-        let ranking = Ranking::new(strategy, task, mirror, &self.services, neighbours, self.now);
+        let Scheduler { policy, neighbours, .. } = &mut *self.scheduler;
+        let ranking = Ranking::new(policy, task, mirror, &self.services, neighbours, self.now);
         let mut replicas = BTreeMap::new();
         if !task.spec.preferences.is_empty() {
             for (node, count) in mirror.replicas(task.service) {

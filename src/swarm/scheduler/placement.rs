@@ -7,11 +7,11 @@
 
 use super::filter::Pipeline;
 use super::mirror::Mirror;
-use super::policy::{Load, Policy, Rank};
+use super::policy::Selection;
 use super::preference::{Candidate, DecisionTree, Leaf};
+use super::rank::{Load, Rank};
 use super::ranking::{Ranking, ScoreErrors, zone};
-use super::strategy::Selection;
-use super::{ASSIGNED, Strategy, Ties};
+use super::{ASSIGNED, Policy, Ties};
 use crate::engine::Stream;
 use crate::swarm::object::{NodeKey, ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::{ChangeReason, Decision, Key, Transaction};
@@ -52,13 +52,13 @@ impl Placement<'_, '_, '_> {
 
     /// Builds the decision tree in one scan, keeping the best N nodes per leaf for a group of N tasks.
     fn build_tree(&mut self, preferences: &[Arc<str>]) -> DecisionTree {
-        let selection = self.ranking.strategy.selection();
+        let selection = self.ranking.policy.selection();
         let mut tree = DecisionTree::new();
         let order = self.ties.nodes(&self.mirror.order, &self.mirror.slots);
         let natural = self.ties.are_natural() || selection != Selection::Level;
         let counts = self.mirror.service_counts(self.service);
         // Keep every node if the policy is random, or if an assignment changes the ranks of other nodes.
-        let needs_all = selection == Selection::Random || self.ranking.strategy.reads_zone_replicas();
+        let needs_all = selection == Selection::Random || self.ranking.policy.reads_zone_replicas();
         let max_per_leaf = if needs_all { usize::MAX } else { self.tasks.len() };
         // Fast path without preferences: once the only leaf is full, skip nodes whose load alone shows that they cannot
         // beat its worst node.
@@ -66,9 +66,7 @@ impl Placement<'_, '_, '_> {
         for (position, &key) in order.iter().enumerate() {
             let of_service = counts.get(key.index()).copied().unwrap_or(0);
             let load = Load { of_service, active: self.mirror.active(key) };
-            if selection == Selection::Level
-                && cutoff.is_some_and(|cutoff| Policy::Swarm.rank_lower_bound(load) >= Some(cutoff))
-            {
+            if selection == Selection::Level && cutoff.is_some_and(|cutoff| load.rank_lower_bound() >= cutoff) {
                 continue;
             }
             let Some(info) = self.mirror.nodes.get(key) else { continue };
@@ -148,7 +146,7 @@ impl Placement<'_, '_, '_> {
 
     /// Places up to `wanted` tasks on the nodes of a leaf, and returns the number placed.
     fn fill(&mut self, leaf: &mut Leaf, wanted: i64) -> i64 {
-        if self.ranking.strategy.reads_zone_replicas() {
+        if self.ranking.policy.reads_zone_replicas() {
             // Other branches may have placed tasks in the same zones.
             leaf.refresh();
         }
@@ -158,7 +156,7 @@ impl Placement<'_, '_, '_> {
         if count == 0 {
             return 0;
         }
-        match self.ranking.strategy.selection() {
+        match self.ranking.policy.selection() {
             Selection::Level => {}
             Selection::Random => return self.fill_at_random(nodes, wanted),
             Selection::Greedy => return self.fill_greedily(nodes, wanted),
@@ -197,7 +195,7 @@ impl Placement<'_, '_, '_> {
         let mut placed = 0;
         while placed < wanted && self.placed < self.tasks.len() {
             let Some(mut node) = self.pick_random(&mut open) else { break };
-            if let Strategy::PowerOfTwo = self.ranking.strategy
+            if let Policy::PowerOfTwo = self.ranking.policy
                 && let Some(second) = self.pick_random(&mut open)
                 && self.rank(second) < self.rank(node)
             {
@@ -236,7 +234,7 @@ impl Placement<'_, '_, '_> {
             let node = best.0.node;
             best.0.rank = self.rank(node);
             drop(best);
-            if self.ranking.strategy.reads_zone_replicas() {
+            if self.ranking.policy.reads_zone_replicas() {
                 let zone_of = |node| self.mirror.nodes.get(node).map(|info| zone(&info.node));
                 let (mut all, changed) = (open.into_vec(), zone_of(node));
                 for Reverse(other) in all.iter_mut().filter(|other| zone_of(other.0.node) == changed) {
@@ -280,7 +278,7 @@ impl Placement<'_, '_, '_> {
             of_service,
             active,
             stopped: self.rejections,
-            policy: self.ranking.strategy.released_policy(),
+            policy: self.ranking.definition.clone(),
         };
         self.mirror.hold(&task);
         self.tx.put_task(task, ChangeReason::Placed(decision));

@@ -1,96 +1,258 @@
-//! Node ranking for Swarm mode's spread policy and for the Classic Swarm strategies.
+//! The scheduling policies: those of Swarm mode and Classic Swarm, further built-in ones, and user-defined scores.
 //!
-//! Only [`Policy::Swarm`] exists in Swarm mode. The others come from Classic Swarm, the standalone proxy that preceded
-//! Docker 1.12. Every policy ranks the nodes that passed the filters (`filter`), within one branch of the placement
-//! preferences (`preference`).
-//!
-//! Source: control-plane.md §3.5, "Node comparison"; Classic Swarm's `scheduler/strategy`.
+//! Only `swarm` exists in Swarm mode. docs/reference/scheduling.md gives the formula and source of each.
 
-use super::MAX_SCORE_TERMS;
-use super::node_info::NodeInfo;
-use crate::swarm::object::Resources;
-pub use crate::swarm::object::policy::Policy;
+use super::NodeTasks;
+use crate::i18n::{Text, t};
+use crate::net::HostId;
+use crate::swarm::object::{Generic, Node, Resources, Service, Task};
+use std::collections::BTreeMap;
+use std::fmt::Debug;
+use std::panic::RefUnwindSafe;
+use std::sync::Arc;
 
-/// Number of recent failures at which a node is penalised.
-const MAX_FAILURES: u32 = 5;
-/// Classic Swarm's maximum score for one resource, also used for a resource that the task does not reserve.
-pub(super) const FULL: i64 = 100;
-
-/// A node's active task counts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Load {
-    /// Tasks of the service being scheduled.
-    pub(super) of_service: u32,
-    /// Tasks of all services.
-    pub(super) active: u32,
+/// How the scheduler chooses among the nodes that pass its filters.
+#[derive(Clone, Debug, Default)]
+#[cfg_attr(feature = "internals", expect(private_interfaces, reason = "tests name only the built-in policies"))]
+pub enum Policy {
+    /// Swarm mode: fewest tasks of the service, then fewest tasks. Nodes with repeated failures rank last.
+    #[default]
+    Swarm,
+    /// Classic Swarm's default: smallest share of resources reserved, then fewest tasks. It ignores services, so
+    /// replicas may share a node.
+    Spread,
+    /// Classic Swarm: largest share of resources reserved among the nodes that fit, then most tasks.
+    Binpack,
+    /// Classic Swarm: any node that passes the filters.
+    Random,
+    LeastAllocated,
+    MostAllocated,
+    Balanced,
+    PowerOfTwo,
+    ZoneAware,
+    Custom {
+        name: Arc<str>,
+        scorer: Arc<dyn Scorer>,
+        /// What each host uses, if the score reads it.
+        usage: Arc<BTreeMap<HostId, Resources>>,
+        /// Whether the node with the fewest tasks wins among equal scores.
+        spreads_ties: bool,
+    },
 }
 
-/// A node's rank for one task. Lower is better, and equal ranks tie.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Rank {
-    pub(super) terms: [u64; MAX_SCORE_TERMS],
-    /// Decides between equal scores of a user's policy, which may use all the terms.
-    pub(super) tie_break: u32,
+/// One of the numbers that a policy compares.
+#[derive(Clone, Debug)]
+pub(crate) struct ScorePart {
+    pub(crate) name: Text,
+    /// Which value wins, such as "fewest tasks".
+    pub(crate) rule: Text,
 }
 
-impl Rank {
-    pub(super) const LAST: Self = Self::of([u64::MAX; MAX_SCORE_TERMS]);
-
-    #[inline]
-    pub(super) const fn of(terms: [u64; MAX_SCORE_TERMS]) -> Self {
-        Self { terms, tie_break: 0 }
+impl ScorePart {
+    fn highest(name: Text) -> Self {
+        Self { rule: t!(score_highest, name), name }
     }
 
-    /// Whether the node has no score.
-    #[inline]
-    pub(super) fn is_last(self) -> bool {
-        self.terms == Self::LAST.terms
+    fn lowest(name: Text) -> Self {
+        Self { rule: t!(score_lowest, name), name }
     }
+}
+
+/// A user-defined score. The trait keeps the expression language out of the scheduler.
+pub(crate) trait Scorer: Debug + Send + Sync + RefUnwindSafe {
+    /// The expression as the user wrote it.
+    fn source(&self) -> &str;
+
+    /// Whether placing a task can change the score of the other nodes in its zone.
+    fn reads_zone_replicas(&self) -> bool;
+
+    /// The source of each of its numbers.
+    fn terms(&self) -> &[String];
+
+    /// Whether it may read the CPU or the memory that a node uses.
+    fn reads_usage(&self) -> bool;
+
+    /// Whether it may read the other services on a node.
+    fn reads_neighbours(&self) -> bool;
+
+    /// The kinds of generic resource that it reads.
+    fn generic_kinds(&self) -> &[Arc<str>];
+
+    /// Returns at least one finite number. They are compared in order, and the highest wins.
+    fn score(&self, input: &ScoreInput<'_>) -> Result<[Option<f64>; MAX_SCORE_TERMS], String>;
+}
+
+/// Maximum length of a score, including its tie-breakers.
+pub(crate) const MAX_SCORE_TERMS: usize = 3;
+
+/// What a score can read. Counts and reservations exclude the task that is being placed.
+pub(crate) struct ScoreInput<'a> {
+    pub(crate) task: &'a Task,
+    /// The task's service, unless it has been removed.
+    pub(crate) service: Option<&'a Service>,
+    pub(crate) node: &'a Node,
+    /// `None` unless the score reads them.
+    pub(crate) neighbours: Option<NodeTasks<'a>>,
+    pub(crate) reserved: Resources,
+    pub(crate) generic_reserved: &'a [Generic],
+    /// The CPU that was used during the last whole second, and the memory that was in use at its end.
+    pub(crate) used: Resources,
+    pub(crate) tasks: u32,
+    pub(crate) replicas: u32,
+    pub(crate) zone_replicas: u32,
+    pub(crate) failures: u32,
+}
+
+impl ScoreInput<'_> {
+    pub(crate) fn zone(&self) -> &str {
+        super::ranking::zone(self.node)
+    }
+}
+
+/// How a group of tasks is assigned to ranked nodes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Selection {
+    /// SwarmKit's algorithm: level the load, starting with the least loaded node, then assign round-robin.
+    Level,
+    /// Sample random nodes for each task.
+    Random,
+    /// Assign each task to the currently best node.
+    Greedy,
 }
 
 impl Policy {
-    /// A lower bound on the rank of any node with this load, or `None` if the load gives no bound.
-    #[inline]
-    pub(super) fn rank_lower_bound(self, load: Load) -> Option<Rank> {
+    /// The built-in policies, the default first.
+    pub fn built_in() -> impl Iterator<Item = Self> {
+        let additional = [Self::LeastAllocated, Self::MostAllocated, Self::Balanced, Self::PowerOfTwo, Self::ZoneAware];
+        [Self::Swarm, Self::Spread, Self::Binpack, Self::Random].into_iter().chain(additional)
+    }
+
+    pub fn built_in_names() -> Vec<String> {
+        Self::built_in().map(|policy| policy.name().to_owned()).collect()
+    }
+
+    /// Whether Swarm mode or Classic Swarm has it.
+    pub(crate) fn is_from_docker(&self) -> bool {
+        matches!(self, Self::Swarm | Self::Spread | Self::Binpack | Self::Random)
+    }
+
+    pub(crate) fn named(name: &str) -> Option<Self> {
+        Self::built_in().find(|policy| policy.name() == name)
+    }
+
+    pub(crate) fn name(&self) -> &str {
         match self {
-            Policy::Swarm => Some(Rank::of([0, u64::from(load.of_service), u64::from(load.active)])),
-            Policy::Spread | Policy::Binpack | Policy::Random => None,
+            Self::Swarm => "swarm",
+            Self::Spread => "spread",
+            Self::Binpack => "binpack",
+            Self::Random => "random",
+            Self::LeastAllocated => "least-allocated",
+            Self::MostAllocated => "most-allocated",
+            Self::Balanced => "balanced",
+            Self::PowerOfTwo => "power-of-two",
+            Self::ZoneAware => "zone-aware",
+            Self::Custom { name, .. } => name,
         }
     }
 
-    /// Ranks a node for a task that reserves `wanted`, given the service's recent `failures` on it.
-    #[inline]
-    pub(super) fn rank(self, node: &NodeInfo, wanted: &Resources, load: Load, failures: u32) -> Rank {
+    /// The arguments of the `policy` command that selects it.
+    pub(crate) fn definition(&self) -> String {
         match self {
-            Policy::Swarm => {
-                Rank::of([u64::from(penalty(failures)), u64::from(load.of_service), u64::from(load.active)])
+            Self::Custom { name, scorer, .. } => format!("{name} = {}", scorer.source()),
+            _ => self.name().to_owned(),
+        }
+    }
+
+    /// The name and ranking rule, and whether Swarm mode has it.
+    pub(crate) fn description(&self) -> Text {
+        match self {
+            Self::Swarm => t!(policy_swarm),
+            Self::Spread => t!(policy_spread),
+            Self::Binpack => t!(policy_binpack),
+            Self::Random => t!(policy_random),
+            Self::LeastAllocated => t!(policy_least_allocated),
+            Self::MostAllocated => t!(policy_most_allocated),
+            Self::Balanced => t!(policy_balanced),
+            Self::PowerOfTwo => t!(policy_power_of_two),
+            Self::ZoneAware => t!(policy_zone_aware),
+            Self::Custom { name, scorer, .. } => t!(policy_custom, name, score = scorer.source()),
+        }
+    }
+
+    /// The [description](Self::description) of the policy with this [definition](Self::definition).
+    pub(crate) fn describe(definition: &str) -> Text {
+        match definition.split_once(" = ") {
+            Some((name, score)) => t!(policy_custom, name, score),
+            None => Self::named(definition).unwrap_or_default().description(),
+        }
+    }
+
+    /// Whether it scores a node's resources as they would be with the task.
+    pub(crate) fn scores_with_task(&self) -> bool {
+        matches!(self, Self::Spread | Self::Binpack | Self::LeastAllocated | Self::MostAllocated | Self::Balanced)
+    }
+
+    /// The numbers that it compares, most significant first.
+    pub(crate) fn score_parts(&self) -> Vec<ScorePart> {
+        let replicas = ScorePart { name: t!(score_replicas), rule: t!(score_fewest_replicas) };
+        let tasks = ScorePart { name: t!(score_tasks), rule: t!(score_fewest_tasks) };
+        match self {
+            Self::Swarm => {
+                vec![ScorePart { name: t!(score_failures), rule: t!(score_fewest_failures) }, replicas, tasks]
             }
-            Policy::Spread => Rank::of([weight(node, wanted), u64::from(load.active), 0]),
-            Policy::Binpack => Rank::of([2 * FULL as u64 - weight(node, wanted), u64::from(u32::MAX - load.active), 0]),
-            Policy::Random => Rank::of([0; 3]),
+            Self::Spread => vec![ScorePart::lowest(t!(score_reserved)), tasks],
+            Self::Binpack => {
+                vec![ScorePart::highest(t!(score_reserved)), ScorePart { rule: t!(score_most_tasks), ..tasks }]
+            }
+            Self::Random => Vec::new(),
+            Self::LeastAllocated => vec![ScorePart::highest(t!(score_free)), tasks],
+            Self::MostAllocated => vec![ScorePart::highest(t!(score_allocated)), tasks],
+            Self::Balanced => vec![ScorePart::highest(t!(score_balance)), tasks],
+            Self::PowerOfTwo => vec![tasks],
+            Self::ZoneAware => {
+                vec![ScorePart { name: t!(score_zone_replicas), rule: t!(score_fewest_zone_replicas) }, replicas, tasks]
+            }
+            Self::Custom { scorer, .. } => {
+                scorer.terms().iter().map(|term| ScorePart::highest(term.as_str().into())).collect()
+            }
+        }
+    }
+
+    /// The values of [`Self::score_parts`] as `why` prints them. Kubernetes' own score has only the first.
+    pub(crate) fn score_text(&self, values: &[String]) -> String {
+        match (self, values) {
+            (Self::LeastAllocated | Self::MostAllocated | Self::Balanced, [score, ..]) => score.clone(),
+            _ => values.join("/"),
+        }
+    }
+
+    /// Whether it draws nodes at random instead of taking the best one.
+    pub(crate) fn draws_nodes(&self) -> bool {
+        self.selection() == Selection::Random
+    }
+
+    pub(super) fn selection(&self) -> Selection {
+        match self {
+            Self::Swarm => Selection::Level,
+            Self::Random | Self::PowerOfTwo => Selection::Random,
+            _ => Selection::Greedy,
+        }
+    }
+
+    pub(super) fn reads_zone_replicas(&self) -> bool {
+        match self {
+            Self::ZoneAware => true,
+            Self::Custom { scorer, .. } => scorer.reads_zone_replicas(),
+            _ => false,
         }
     }
 }
 
-/// SwarmKit compares failures only if either node has at least five, which equals treating fewer as zero.
-#[inline]
-pub(super) fn penalty(failures: u32) -> u32 {
-    if failures >= MAX_FAILURES { failures } else { 0 }
-}
-
-/// Classic Swarm's node weight: the sum of the CPU and memory percentages reserved once the task is placed. A resource
-/// that the task does not reserve counts as 100.
-pub(super) fn weight(node: &NodeInfo, wanted: &Resources) -> u64 {
-    let description = &node.node.description;
-    let free = node.free();
-    let share = |wanted: i64, free: i64, total: i64| {
-        if wanted <= 0 || total <= 0 {
-            return FULL;
+impl PartialEq for Policy {
+    fn eq(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Custom { .. }, Self::Custom { .. }) => self.definition() == other.definition(),
+            _ => self.name() == other.name(),
         }
-        let used = i128::from(total) - i128::from(free) + i128::from(wanted);
-        i64::try_from(used * i128::from(FULL) / i128::from(total)).unwrap_or(FULL).clamp(0, FULL)
-    };
-    let cpu = share(wanted.nano_cpus, free.nano_cpus, description.nano_cpus);
-    let memory = share(wanted.memory_bytes, free.memory_bytes, description.memory_bytes);
-    (cpu + memory) as u64
+    }
 }

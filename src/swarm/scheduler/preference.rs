@@ -8,7 +8,7 @@
 //! Source: control-plane.md §3.5, "Candidate collection"; SwarmKit's `nodeset.go`, `nodeheap.go`, `decision_tree.go`.
 
 use super::natural::natural_cmp;
-use super::policy::Rank;
+use super::rank::Rank;
 use crate::swarm::object::constraint::label_of;
 use crate::swarm::object::{Node, NodeKey};
 use std::cmp::Ordering;

@@ -1,4 +1,4 @@
-//! Scores and ranks nodes for one task under any [`Strategy`].
+//! Scores and ranks nodes for one task under any [`Policy`].
 //!
 //! The Kubernetes scores follow `pkg/scheduler/framework/plugins/noderesources` in
 //! <https://github.com/kubernetes/kubernetes>, with equal weights for CPU and memory.
@@ -6,8 +6,8 @@
 use super::mirror::Mirror;
 use super::neighbours::{Neighbours, Services};
 use super::node_info::NodeInfo;
-use super::policy::{FULL, Load, Policy, Rank, penalty, weight};
-use super::strategy::{MAX_SCORE_TERMS, ScoreInput, Scorer, Strategy};
+use super::policy::{MAX_SCORE_TERMS, Policy, ScoreInput, Scorer};
+use super::rank::{FULL, Load, Rank, penalty, weight};
 use crate::engine::Time;
 use crate::swarm::object::{Generic, Node, NodeKey, Service, Task};
 use std::collections::BTreeMap;
@@ -32,7 +32,9 @@ pub(crate) struct ScoreErrors {
 
 /// A policy applied to one task.
 pub(super) struct Ranking {
-    pub(super) strategy: Strategy,
+    pub(super) policy: Policy,
+    /// For its decisions. `None` for Swarm's own policy.
+    pub(super) definition: Option<Arc<str>>,
     task: Arc<Task>,
     /// Set only for a user-defined score.
     service: Option<Arc<Service>>,
@@ -48,18 +50,19 @@ pub(super) struct Ranking {
 impl Ranking {
     /// Brings `neighbours` up to date if the score reads them.
     pub(super) fn new(
-        strategy: &Strategy,
+        policy: &Policy,
         task: &Arc<Task>,
         mirror: &Mirror,
         services: &Services,
         neighbours: &mut Arc<Neighbours>,
         now: Time,
     ) -> Self {
-        let kinds = if let Strategy::Custom { scorer, .. } = strategy { scorer.generic_kinds() } else { &[] };
+        let kinds = if let Policy::Custom { scorer, .. } = policy { scorer.generic_kinds() } else { &[] };
         let is_offered = |kind| mirror.nodes.values().any(|it| Generic::total(&it.node.description.generic, kind) > 0);
         let unknown_kind = kinds.iter().find(|kind| !is_offered(kind)).cloned();
         let mut ranking = Self {
-            strategy: strategy.clone(),
+            policy: policy.clone(),
+            definition: (!matches!(policy, Policy::Swarm)).then(|| policy.definition().into()),
             task: task.clone(),
             service: None,
             neighbours: None,
@@ -67,21 +70,21 @@ impl Ranking {
             zones: BTreeMap::new(),
             unknown_kind,
         };
-        if let Strategy::Custom { scorer, .. } = strategy {
+        if let Policy::Custom { scorer, .. } = policy {
             ranking.service = services.get(task.service).cloned();
             if scorer.reads_neighbours() {
                 Arc::make_mut(neighbours).update(mirror, services);
                 ranking.neighbours = Some(neighbours.clone());
             }
         }
-        if strategy.reads_zone_replicas() {
+        if policy.reads_zone_replicas() {
             mirror.replicas(task.service).for_each(|(node, count)| ranking.add_replicas(node, count));
         }
         ranking
     }
 
     pub(super) fn add_replicas(&mut self, node: &Node, count: u32) {
-        if self.strategy.reads_zone_replicas() {
+        if self.policy.reads_zone_replicas() {
             *self.zones.entry(zone(node).to_owned()).or_default() += count;
         }
     }
@@ -93,16 +96,22 @@ impl Ranking {
     #[inline]
     pub(super) fn rank(&self, info: &NodeInfo, load: Load) -> Rank {
         let tasks = u64::from(load.active);
-        match &self.strategy {
-            Strategy::Docker(policy) => policy.rank(info, &self.task.spec.reserved, load, self.failures(info)),
+        match &self.policy {
+            Policy::Swarm => Rank::of([penalty(self.failures(info)).into(), load.of_service.into(), tasks]),
+            Policy::Spread => Rank::of([weight(info, &self.task.spec.reserved), tasks, 0]),
+            Policy::Binpack => {
+                let free = 2 * FULL as u64 - weight(info, &self.task.spec.reserved);
+                Rank::of([free, u64::from(u32::MAX - load.active), 0])
+            }
+            Policy::Random => Rank::of([0; 3]),
             // Kubernetes breaks ties at random. Preferring the node with fewer tasks spreads equally well and is
             // deterministic.
-            Strategy::LeastAllocated | Strategy::MostAllocated | Strategy::Balanced => {
+            Policy::LeastAllocated | Policy::MostAllocated | Policy::Balanced => {
                 Rank::of([FULL.abs_diff(self.kubernetes_score(info)), tasks, 0])
             }
-            Strategy::PowerOfTwo => Rank::of([tasks, 0, 0]),
-            Strategy::ZoneAware => Rank::of([self.zone_replicas(info).into(), load.of_service.into(), tasks]),
-            Strategy::Custom { scorer, spreads_ties, .. } => {
+            Policy::PowerOfTwo => Rank::of([tasks, 0, 0]),
+            Policy::ZoneAware => Rank::of([self.zone_replicas(info).into(), load.of_service.into(), tasks]),
+            Policy::Custom { scorer, spreads_ties, .. } => {
                 let terms = match self.custom_score(&**scorer, info, load) {
                     Ok(terms) => terms.map(|term| descending(term.unwrap_or(0.0))),
                     Err(_) => Rank::LAST.terms,
@@ -113,19 +122,19 @@ impl Ranking {
         }
     }
 
-    /// The values of [`Strategy::score_parts`], for display, or the error of a user-defined score.
+    /// The values of [`Policy::score_parts`], for display, or the error of a user-defined score.
     pub(super) fn score(&self, info: &NodeInfo, load: Load) -> Result<Vec<String>, String> {
         let tasks = u64::from(load.active);
-        let values = match &self.strategy {
-            Strategy::Docker(Policy::Swarm) => vec![penalty(self.failures(info)).into(), load.of_service.into(), tasks],
-            Strategy::Docker(Policy::Spread | Policy::Binpack) => vec![weight(info, &self.task.spec.reserved), tasks],
-            Strategy::Docker(Policy::Random) => Vec::new(),
-            Strategy::LeastAllocated | Strategy::MostAllocated | Strategy::Balanced => {
+        let values = match &self.policy {
+            Policy::Swarm => vec![penalty(self.failures(info)).into(), load.of_service.into(), tasks],
+            Policy::Spread | Policy::Binpack => vec![weight(info, &self.task.spec.reserved), tasks],
+            Policy::Random => Vec::new(),
+            Policy::LeastAllocated | Policy::MostAllocated | Policy::Balanced => {
                 vec![self.kubernetes_score(info).unsigned_abs(), tasks]
             }
-            Strategy::PowerOfTwo => vec![tasks],
-            Strategy::ZoneAware => vec![self.zone_replicas(info).into(), load.of_service.into(), tasks],
-            Strategy::Custom { scorer, .. } => {
+            Policy::PowerOfTwo => vec![tasks],
+            Policy::ZoneAware => vec![self.zone_replicas(info).into(), load.of_service.into(), tasks],
+            Policy::Custom { scorer, .. } => {
                 return Ok(self.custom_score(&**scorer, info, load)?.into_iter().flatten().map(format_term).collect());
             }
         };
@@ -134,7 +143,7 @@ impl Ranking {
 
     /// The error of a user-defined score for this node, if it has one.
     pub(super) fn error(&self, info: &NodeInfo, load: Load) -> Option<String> {
-        let Strategy::Custom { scorer, name, .. } = &self.strategy else { return None };
+        let Policy::Custom { scorer, name, .. } = &self.policy else { return None };
         let (error, node) = (self.custom_score(&**scorer, info, load).err()?, &info.node.description.hostname);
         Some(format!("{name} for service {} on node {node}: {error}", self.task.service_name))
     }
@@ -159,8 +168,8 @@ impl Ranking {
         if let Some(kind) = &self.unknown_kind {
             return Err(format!("no node has the generic resource {kind:?}"));
         }
-        let used = match &self.strategy {
-            Strategy::Custom { usage, .. } => usage.get(&info.node.host).copied(),
+        let used = match &self.policy {
+            Policy::Custom { usage, .. } => usage.get(&info.node.host).copied(),
             _ => None,
         };
         scorer.score(&ScoreInput {
@@ -189,19 +198,19 @@ impl Ranking {
             (1, node.memory_bytes, info.reserved.memory_bytes, task.memory_bytes),
         ];
         let usage = resources.map(|(index, capacity, reserved, wanted)| {
-            let assumed = match self.strategy {
-                Strategy::Balanced => 0,
+            let assumed = match self.policy {
+                Policy::Balanced => 0,
                 _ => (info.unreserved[index] + i64::from(wanted == 0)) * DEFAULT_REQUESTS[index],
             };
             let capacity = i128::from(capacity.max(1));
             ((i128::from(reserved) + i128::from(wanted) + i128::from(assumed)).clamp(0, capacity), capacity)
         });
-        if let Strategy::Balanced = self.strategy {
+        if let Policy::Balanced = self.policy {
             let [cpu, memory] = usage.map(|(used, capacity)| used as f64 / capacity as f64);
             return ((1.0 - (cpu - memory).abs() / 2.0) * FULL as f64) as i64;
         }
         let [cpu, memory] = usage.map(|(used, capacity)| {
-            let counted = if let Strategy::MostAllocated = self.strategy { used } else { capacity - used };
+            let counted = if let Policy::MostAllocated = self.policy { used } else { capacity - used };
             (counted * i128::from(FULL) / capacity) as i64
         });
         (cpu + memory) / 2

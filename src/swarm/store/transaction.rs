@@ -6,7 +6,6 @@
 use super::state::{Change, Event, State};
 use crate::engine::Time;
 use crate::raft::Payload;
-use crate::swarm::object::policy::Policy;
 use crate::swarm::object::{
     Cluster, FileKey, Network, NetworkKey, Node, NodeKey, Service, ServiceKey, StoredFile, Task, TaskKey,
 };
@@ -40,7 +39,7 @@ impl Payload for Arc<Proposal> {
 }
 
 /// Summary of a scheduling decision. Per-node details are recomputed on demand by rewinding to the decision.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Default)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
 pub struct Decision {
     /// When the scheduler decided. The change commits later.
     pub at: Time,
@@ -52,12 +51,12 @@ pub struct Decision {
     pub active: u32,
     /// Number of nodes rejected by each filter, in evaluation order.
     pub stopped: [u16; 7],
-    /// The policy that ranked the nodes.
-    pub policy: Policy,
+    /// The definition of the policy that ranked the nodes, as `policy` takes it. `None` for Swarm's own.
+    pub policy: Option<Arc<str>>,
 }
 
 /// The reason for a change to an object. It appears in the trace for `why`, but is not stored in the object.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ChangeReason {
     /// Cluster creation, or a new leader creating missing defaults.
     Setup,
@@ -75,8 +74,7 @@ pub enum ChangeReason {
     FillNode,
     /// The node is drained, down or removed, or fails the service's constraints.
     NodeUnfit,
-    /// A node had a surplus or outdated task of a global service. For a replicated service, the rebalancer is moving
-    /// the task.
+    /// A node had a surplus or outdated task of a global service.
     Surplus,
     /// The job was updated, and the task belongs to an earlier iteration.
     JobAgain,
@@ -114,6 +112,8 @@ pub enum ChangeReason {
     RootRotation,
     /// The role manager reconciled a node's role with its spec.
     Role,
+    /// The rebalancer is moving the task.
+    Rebalanced,
 }
 
 /// The store after a transaction with a single change, kept so that the leader need not compute it again on commit.

@@ -98,7 +98,7 @@ impl Env {
     }
 
     /// Checks the task state machine's invariants for one change.
-    pub fn check_change(&mut self, host: HostId, event: &StoreEvent, reason: ChangeReason) {
+    pub fn check_change(&mut self, host: HostId, event: &StoreEvent, reason: &ChangeReason) {
         let StoreEvent::Task { old, new: Some(new) } = event else { return };
         if let Some(invariant) = task_violation(old.as_deref(), new, reason) {
             let detail = format!(
@@ -162,7 +162,7 @@ impl Env {
     pub(super) fn trace_change(
         &mut self,
         event: &StoreEvent,
-        reason: ChangeReason,
+        reason: &ChangeReason,
         state: &State,
         proposal: &[StoreEvent],
     ) {
@@ -278,7 +278,7 @@ impl Env {
                         state: new.status.state,
                         desired: new.desired,
                         err: new.status.err.clone(),
-                        why: reason,
+                        why: reason.clone(),
                     });
                 }
                 if let ChangeReason::Placed(_) = reason {
@@ -286,7 +286,11 @@ impl Env {
                 }
             }
             StoreEvent::Task { old: Some(old), new: None } => {
-                self.record(TraceEvent::TaskRemoved { service: old.service_name.clone(), slot: old.slot, why: reason });
+                self.record(TraceEvent::TaskRemoved {
+                    service: old.service_name.clone(),
+                    slot: old.slot,
+                    why: reason.clone(),
+                });
             }
             StoreEvent::Task { .. } => {}
         }
@@ -349,7 +353,7 @@ pub(in crate::swarm) fn store_violation(state: &State) -> Option<String> {
 #[cfg(test)]
 pub(in crate::swarm) fn change_violation(
     event: &StoreEvent,
-    reason: ChangeReason,
+    reason: &ChangeReason,
     state: &State,
 ) -> Option<(&'static str, String)> {
     let for_task = match event {
@@ -362,7 +366,7 @@ pub(in crate::swarm) fn change_violation(
 }
 
 /// The task invariant that a change violates, if any.
-fn task_violation(old: Option<&Task>, new: &Task, reason: ChangeReason) -> Option<&'static str> {
+fn task_violation(old: Option<&Task>, new: &Task, reason: &ChangeReason) -> Option<&'static str> {
     if new.status.state == TaskState::Remove {
         return Some("\"remove\" is desired, never observed");
     }
@@ -388,7 +392,7 @@ fn task_violation(old: Option<&Task>, new: &Task, reason: ChangeReason) -> Optio
         return Some("a task's identity never changes");
     }
     if old.status.state != new.status.state {
-        let allowed = match reason {
+        let allowed = match *reason {
             ChangeReason::Allocated => old.status.state == TaskState::New && new.status.state == TaskState::Pending,
             ChangeReason::Placed(_) => {
                 old.status.state == TaskState::Pending && new.status.state == TaskState::Assigned

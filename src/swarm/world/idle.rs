@@ -147,19 +147,20 @@ impl World {
         self.wake_session(host);
     }
 
-    /// Wakes the activities that `fault` could disturb, before it is injected. Without a released fault, it wakes all.
-    pub(super) fn wake_for(&mut self, fault: Option<&Fault>) {
+    /// Wakes the activities that `fault` could disturb, before it is injected. A fault that is not listed wakes all.
+    pub(super) fn wake_for(&mut self, fault: &Fault) {
         #[cfg(any(test, feature = "mutants"))]
         if self.env.idle.sleeps_through_faults {
             return;
         }
-        let Some(fault) = fault else { return self.wake_all() };
         match *fault {
             Fault::Crash { .. }
             | Fault::Unhealthy { .. }
             | Fault::Image { .. }
             | Fault::Registry { .. }
-            | Fault::Policy(_) => {}
+            | Fault::Policy(_)
+            | Fault::Rebalancer(_)
+            | Fault::Queue(_) => {}
             Fault::PowerCut(host)
             | Fault::KillDaemon(host)
             | Fault::StopHost(host)

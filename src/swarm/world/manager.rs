@@ -1,7 +1,6 @@
 //! Connects a host to its manager: passes events in and executes the manager's outputs.
 
 use super::cluster::{dial_error, pending_recovery};
-use super::detail::Detail;
 use super::event::{Body, ControlRequest, Event, JoinRequest, Packet};
 use super::record::TraceEvent;
 use super::{Disk, Env, Host, World};
@@ -45,8 +44,7 @@ impl Host {
             clock: &self.clock,
             seed: env.seed,
             settings: &env.settings,
-            policy: env.policy,
-            strategy: env.scheduling.strategy.as_ref(),
+            policy: &env.policy,
             rebalancing: &env.scheduling.rebalancing,
             queue_order: &env.scheduling.queue,
             net: &env.net,
@@ -277,20 +275,14 @@ impl World {
 fn trace(source: &Host, event: Trace, env: &mut Env) {
     let host = source.id;
     let trace_event = match event {
-        Trace::Candidate { term } => TraceEvent::Candidate { host, term },
-        Trace::TransferElection { term } => return env.record_detail(Detail::TransferElection { host, term }),
+        Trace::Candidate { term, is_transfer } => TraceEvent::Candidate { host, term, is_transfer },
         Trace::Elected { term } => {
             if let Some(manager) = &source.manager {
                 env.check_election(manager.lineage, term, host, manager.raft.log());
             }
             TraceEvent::Elected { host, term }
         }
-        Trace::Leads { term } => {
-            if let Some(manager) = &source.manager {
-                env.record_detail(Detail::Leadership(manager.lineage, manager.state.members.len()));
-            }
-            TraceEvent::Leads { host, term }
-        }
+        Trace::Leads { term, lineage, members } => TraceEvent::Leads { host, term, lineage, members },
         Trace::SteppedDown { term, no_quorum } => TraceEvent::SteppedDown { host, term, no_quorum },
         Trace::MemberAdded { peer, members } => TraceEvent::MemberAdded { host, peer, members },
         Trace::MemberRemoved { peer, members } => TraceEvent::MemberRemoved { host, peer, members },
@@ -302,7 +294,6 @@ fn trace(source: &Host, event: Trace, env: &mut Env) {
         Trace::SnapshotTaken { index } => TraceEvent::SnapshotTaken { host, index },
         Trace::SnapshotSent { peer, index } => TraceEvent::SnapshotSent { host, peer, index },
         Trace::SnapshotRestored { index } => TraceEvent::SnapshotRestored { host, index },
-        Trace::SchedulerTurn => return env.record_scheduler_turn(),
         Trace::ScoreErrors(errors) => return env.scheduling.add_score_errors(errors),
         Trace::Migrations(count) => {
             env.scheduling.migrations += count;
@@ -325,9 +316,9 @@ fn audit(source: &Host, evidence: Audit, env: &mut Env) {
             }
             env.request_cause = cause;
             for (event, (_, reason)) in events.iter().zip(changes) {
-                env.check_change(host, event, *reason);
+                env.check_change(host, event, reason);
                 if leads {
-                    env.trace_change(event, *reason, &state, &events);
+                    env.trace_change(event, reason, &state, &events);
                 }
             }
             env.request_cause = None;

@@ -7,7 +7,7 @@ use crate::swarm::api;
 use crate::swarm::object::{
     Id, Mode, NodeKey, NodeState, PortConfig, Role, ServiceKey, TaskKey, TaskState, UpdateFailures, UpdateState,
 };
-use crate::swarm::store::ChangeReason;
+use crate::swarm::store::{ChangeReason, LineageId};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
@@ -37,8 +37,9 @@ pub enum TraceEvent {
     Candidate {
         /// The candidate.
         host: HostId,
-        /// The election's term.
         term: u64,
+        /// The leader has handed over to it.
+        is_transfer: bool,
     },
     /// A Raft member was elected leader.
     Elected {
@@ -51,8 +52,10 @@ pub enum TraceEvent {
     Leads {
         /// The leader.
         host: HostId,
-        /// Its term.
         term: u64,
+        lineage: LineageId,
+        /// The size of its Raft group.
+        members: usize,
     },
     /// A leader stepped down.
     SteppedDown {
@@ -410,9 +413,9 @@ impl Hash for TraceEvent {
             | TraceEvent::NodeRemoved { .. }
             | TraceEvent::NodeWanted { .. }
             | TraceEvent::ServiceRemoved { .. } => {}
-            TraceEvent::Candidate { host, term }
+            TraceEvent::Candidate { host, term, .. }
             | TraceEvent::Elected { host, term }
-            | TraceEvent::Leads { host, term } => {
+            | TraceEvent::Leads { host, term, .. } => {
                 (host, term).hash(state);
             }
             TraceEvent::SteppedDown { host, term, no_quorum } => (host, term, no_quorum).hash(state),

@@ -1,7 +1,6 @@
 //! The lab's choice of scheduling policy and rebalancer, which applies to whichever manager leads.
 
 use super::autoscaling::AutoscalerClient;
-use super::detail::Detail;
 use super::event::ClientId;
 use super::record::TraceEvent;
 use super::{DaemonState, Env, Host, World};
@@ -10,20 +9,16 @@ use crate::swarm::manager::Manager;
 use crate::swarm::manager::context::Context;
 use crate::swarm::object::Resources;
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::{QueueOrder, ScoreErrors, Strategy};
+use crate::swarm::scheduler::{Policy, QueueOrder, ScoreErrors};
 use crate::swarm::store::ChangeReason;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Scheduling settings and counts that the public [`Env::policy`] cannot express.
+/// The scheduling settings besides [`Env::policy`], and their counts.
 #[derive(Clone, Debug)]
 pub(crate) struct Scheduling {
-    /// The exact policy, of which [`Env::policy`] holds the family.
-    pub(super) strategy: Option<Strategy>,
-    /// When the usage in `strategy` is out of date. It is [`Time::MAX`] unless the policy reads it.
+    /// When the usage in the policy is out of date. It is [`Time::MAX`] unless the policy reads it.
     next_sample: Time,
-    /// The policy of the latest scheduler turn.
-    last_used: Option<Strategy>,
     pub(crate) queue: QueueOrder,
     pub(crate) rebalancing: Rebalancing,
     /// Committed moves by the rebalancer.
@@ -35,9 +30,7 @@ pub(crate) struct Scheduling {
 impl Default for Scheduling {
     fn default() -> Self {
         Self {
-            strategy: None,
             next_sample: Time::MAX,
-            last_used: None,
             queue: QueueOrder::default(),
             rebalancing: Rebalancing::default(),
             migrations: 0,
@@ -57,24 +50,10 @@ impl Scheduling {
 }
 
 impl Env {
-    /// The current scheduling policy.
-    pub(crate) fn strategy(&self) -> Strategy {
-        Strategy::resolve(self.policy, self.scheduling.strategy.as_ref())
-    }
-
     /// Must be called after the policy or the rules have changed.
     pub(super) fn apply_tie_rule(&mut self) {
-        if let Some(Strategy::Custom { spreads_ties, .. }) = &mut self.scheduling.strategy {
+        if let Policy::Custom { spreads_ties, .. } = &mut self.policy {
             *spreads_ties = self.rules.equal_scores_spread;
-        }
-    }
-
-    /// Records the policy of a scheduler turn that begins now, for [`Self::decided_by`].
-    pub(super) fn record_scheduler_turn(&mut self) {
-        let strategy = self.strategy();
-        if self.scheduling.last_used.as_ref() != Some(&strategy) {
-            self.scheduling.last_used = Some(strategy.clone());
-            self.record_detail(Detail::SchedulerTurn(strategy));
         }
     }
 }
@@ -90,9 +69,8 @@ impl Host {
 }
 
 impl World {
-    pub(super) fn set_strategy(&mut self, strategy: Strategy) {
-        self.env.policy = strategy.released_policy();
-        self.env.scheduling.strategy = Some(strategy);
+    pub(super) fn set_policy(&mut self, policy: Policy) {
+        self.env.policy = policy;
         self.env.apply_tie_rule();
         self.sample_usage();
     }
@@ -109,7 +87,7 @@ impl World {
     #[cold]
     fn sample_usage(&mut self) {
         self.env.scheduling.next_sample = Time::MAX;
-        let Strategy::Custom { name, scorer, spreads_ties, .. } = self.env.strategy() else { return };
+        let Policy::Custom { name, scorer, spreads_ties, .. } = self.env.policy.clone() else { return };
         if !scorer.reads_usage() {
             return;
         }
@@ -119,7 +97,7 @@ impl World {
             let used = Resources { nano_cpus: self.host_cpu_cores(host.id), memory_bytes: host.memory_in_use(second) };
             usage.insert(host.id, used);
         }
-        self.env.scheduling.strategy = Some(Strategy::Custom { name, scorer, usage: Arc::new(usage), spreads_ties });
+        self.env.policy = Policy::Custom { name, scorer, usage: Arc::new(usage), spreads_ties };
         self.env.scheduling.next_sample = second + Duration::from_secs(1);
     }
 
@@ -147,6 +125,6 @@ impl World {
 impl TraceEvent {
     /// Whether this is the rebalancer stopping a task or creating its replacement.
     pub(crate) fn is_migration(&self) -> bool {
-        matches!(self, TraceEvent::Task { why: ChangeReason::Surplus, by_node: false, .. })
+        matches!(self, TraceEvent::Task { why: ChangeReason::Rebalanced, .. })
     }
 }

@@ -140,7 +140,7 @@ fn observe_fault(mut world: World, faults: Vec<Fault>, repairs: Vec<Fault>) -> O
         start_probe(&mut world, number, 500, 2 * FAULT_SECONDS as u64);
     }
     for fault in faults {
-        world.fault(fault, "the fault").expect("the fault applies");
+        world.inject(fault, "the fault").expect("the fault applies");
     }
     let (initial_peers, mut seen) = (known_peers(&world, "w3"), Observations::default());
     let record_first = |when: &mut FirstSeen, now: Duration, holds: bool| {
@@ -169,7 +169,7 @@ fn observe_fault(mut world: World, faults: Vec<Fault>, repairs: Vec<Fault>) -> O
     let repaired_at = world.now();
     let has_repair = !repairs.is_empty();
     for fault in repairs {
-        world.fault(fault, "it is mended").expect("the fault is active");
+        world.inject(fault, "it is mended").expect("the fault is active");
     }
     for step in 1..=300 {
         run_until(&mut world, repaired_at + millis(step * 100));
@@ -293,7 +293,7 @@ fn run_experiment(
             Ok(number) => start_probe(&mut world, number, every, count),
             Err(fault) => {
                 fault_time.get_or_insert(world.now());
-                world.fault(fault, "recorded").expect("the fault applies");
+                world.inject(fault, "recorded").expect("the fault applies");
             }
         }
     }
@@ -404,11 +404,11 @@ fn gossip_delays(seed: u64, fidelity: Option<Fidelity>) -> [i64; 2] {
     // A crash withdraws the task's records shortly afterwards.
     let w1 = host(&world, "w1");
     let container = world.host(w1).engine.containers.values().find(|c| c.runs()).expect("it runs").id;
-    world.fault(Fault::Crash { host: w1, container, code: 1 }, "crash").expect("it runs");
+    world.inject(Fault::Crash { host: w1, container, code: 1 }, "crash").expect("it runs");
     until(&mut world, &|world| names.iter().any(|name| backends(world, name) == 0));
     let spread = until(&mut world, &|world| names.iter().all(|name| backends(world, name) == 0));
     until(&mut world, &|world| names.iter().all(|name| backends(world, name) == 1));
-    world.fault(Fault::KillDaemon(w1), "kill").expect("it runs");
+    world.inject(Fault::KillDaemon(w1), "kill").expect("it runs");
     let detection = until(&mut world, &|world| names.iter().all(|name| backends(world, name) == 0));
     [spread, detection]
 }

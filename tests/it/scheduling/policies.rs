@@ -12,9 +12,10 @@ use swarmlab::internals::net::HostId;
 use swarmlab::internals::observe::{View, WorldView};
 use swarmlab::internals::scenario::Scenario;
 use swarmlab::internals::scenario::run::RunOptions;
-use swarmlab::internals::session::scheduling::{POLICIES, score_line};
+use swarmlab::internals::session::scheduling::score_line;
 use swarmlab::internals::session::shell::check_syntax;
 use swarmlab::internals::session::{Recording, Session, Stop, TerminalId};
+use swarmlab::internals::swarm::scheduler::Policy;
 use swarmlab::internals::swarm::world::WorldConfig;
 
 #[derive(Clone)]
@@ -129,11 +130,11 @@ fn a_cel_copy_of_a_built_in_policy_places_identically() {
 
 #[test]
 fn every_policy_respects_filters_and_says_whether_it_is_swarm() {
-    for name in POLICIES {
+    for name in Policy::built_in_names() {
         let mut cluster = Cluster::new(1);
         let description = cluster.run(&format!("policy {name}"));
         assert!(
-            description.starts_with(name) && description.contains("not Swarm") == (name != "swarm"),
+            description.starts_with(&name) && description.contains("not Swarm") == (name != "swarm"),
             "{description}"
         );
         cluster.create("web --replicas 6 --reserve-cpu 3");

@@ -29,11 +29,7 @@ impl<'a> History<'a> {
 
     /// The indices of the fault records. They are found on demand, because most verdicts do not need them.
     pub(in crate::observe::why) fn faults(&self) -> &[usize] {
-        self.faults.get_or_init(|| {
-            self.indices(|record| {
-                matches!(record.what, TraceEvent::Fault { .. }) || self.world.env.private_fault(record).is_some()
-            })
-        })
+        self.faults.get_or_init(|| self.indices(|record| matches!(record.what, TraceEvent::Fault { .. })))
     }
 
     /// The indices of the leadership and membership records.

@@ -14,7 +14,6 @@ use crate::swarm::object::{Id, Mode, NodeState, TaskKey, TaskState, UpdateState}
 use crate::swarm::scheduler::Filter;
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::Fault;
-use crate::swarm::world::PrivateFault;
 use crate::swarm::world::record::TraceEvent;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -117,7 +116,7 @@ impl History<'_> {
                 .faults_before(at)
                 .iter()
                 .copied()
-                .rfind(|index| matches!(self.private_fault(*index), Some(PrivateFault::Rebalancer(_)))),
+                .rfind(|index| matches!(self.fault(*index), Some(Fault::Rebalancer(_)))),
             // A change of desired state after a task has terminated is not a new cause.
             (Some((before, _)), _) if before == state && state.is_terminal() => None,
             // A start request follows the task's assignment or, if it has none, its creation.

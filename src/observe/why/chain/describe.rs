@@ -13,10 +13,9 @@ use crate::observe::why::base::explanation::state_name;
 use crate::observe::why::base::history::History;
 use crate::observe::words::{docker_name, docker_name_of};
 use crate::swarm::object::{NodeState, Task, TaskKey, TaskState, UpdateFailures, UpdateState};
-use crate::swarm::scheduler::Policy;
 use crate::swarm::store::{ChangeReason, Decision};
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, FaultRole, PrivateFault};
+use crate::swarm::world::{Fault, FaultRole};
 
 impl History<'_> {
     /// Describes the record at `at`, with its reason.
@@ -30,9 +29,7 @@ impl History<'_> {
             TraceEvent::Command { host: host_id, line } | TraceEvent::Typed { host: host_id, line } => {
                 (t!(why_command, node = host(host_id), command = line), None)
             }
-            TraceEvent::Fault { text, .. } | TraceEvent::Note { text } if self.is_fault(at) => {
-                (self.describe_fault(at, text), None)
-            }
+            TraceEvent::Fault { text, .. } => (self.describe_fault(at, text), None),
             TraceEvent::Node { name, joined: true, .. } => (t!(why_node_joined, node = name), None),
             TraceEvent::Node { name, availability: Some(availability), .. } => {
                 (t!(why_availability_set, node = name, availability = state_name(availability)), None)
@@ -63,7 +60,7 @@ impl History<'_> {
             }
             TraceEvent::Node { name, state: NodeState::Down, .. } => (t!(why_node_down, node = name), logged_reason()),
             TraceEvent::NodeRemoved { name, .. } => (t!(why_node_removed, node = name), None),
-            TraceEvent::Candidate { host: member, term } => {
+            TraceEvent::Candidate { host: member, term, .. } => {
                 let reason = self.candidacy_reason(at);
                 let text = t!(why_election_started, node = host(member), term);
                 because(text, t!(why_election_reason, reason, term))
@@ -262,13 +259,13 @@ impl History<'_> {
                 };
                 (t!(why_task_rescheduled, task = name), Some(reason))
             }
-            (TaskEvent::Replacement, ChangeReason::Surplus) => (t!(why_task_rescheduled, task = name), reason),
+            (TaskEvent::Replacement, ChangeReason::Rebalanced) => (t!(why_task_rescheduled, task = name), reason),
             (TaskEvent::Replacement, _) => (t!(why_task_restarted, task = name), Some(initial_state_note(*desired))),
             (TaskEvent::Assigned, _) => {
                 let reason = match why {
                     // A global task is created for its node, so no nodes are ranked.
                     _ if *by_node => Some(t!(why_passed_filters)),
-                    ChangeReason::Placed(Decision { policy: Policy::Swarm, .. }) => Some(t!(why_best_node)),
+                    ChangeReason::Placed(Decision { policy: None, .. }) => Some(t!(why_best_node)),
                     _ => reason,
                 };
                 (t!(why_task_assigned, task = name, node = node.unwrap_or_default()), reason)
@@ -297,11 +294,11 @@ impl History<'_> {
     pub(super) fn describe_fault(&self, at: usize, command: &str) -> Text {
         let env = &self.world.env;
         let is_flap = matches!(self.cause(at).and_then(|cause| self.fault(cause)), Some(Fault::LinkFlaps { .. }));
-        match (self.private_fault(at), self.fault(at)) {
-            (Some(&PrivateFault::Firewall { host, port, is_closed }), _) => {
+        match self.fault(at) {
+            Some(&Fault::Firewall { host, port, is_closed }) => {
                 t!(why_firewall_rule, node = env.name(host), port, is_closed)
             }
-            (_, Some(&Fault::LinkDown { a, b, down })) if is_flap => {
+            Some(&Fault::LinkDown { a, b, down }) if is_flap => {
                 t!(why_flap, a = env.name(a), b = env.name(b), down)
             }
             _ if self.fault_role(at) == Some(FaultRole::Repair) => t!(why_repair, command),

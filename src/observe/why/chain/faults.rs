@@ -14,7 +14,7 @@ use crate::observe::why::base::history::History;
 use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, FaultRole, PrivateFault, SWARM_PORT};
+use crate::swarm::world::{Fault, FaultRole, SWARM_PORT};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -63,32 +63,27 @@ struct FaultState {
 }
 
 impl History<'_> {
-    /// Whether a record is a fault, a repair or a setting, released or private.
+    /// Whether a record is a fault, a repair or a setting.
     pub(super) fn is_fault(&self, index: usize) -> bool {
         self.faults().binary_search(&index).is_ok()
     }
 
     /// The command that injected the fault at `index`.
     pub(super) fn fault_command(&self, index: usize) -> Option<&Arc<str>> {
-        let (TraceEvent::Fault { text, .. } | TraceEvent::Note { text }) = self.event_at(index) else { return None };
-        self.is_fault(index).then_some(text)
-    }
-
-    pub(super) fn private_fault(&self, index: usize) -> Option<&PrivateFault> {
-        self.world.env.private_fault(self.records[index]).map(|(_, fault)| fault)
+        let TraceEvent::Fault { text, .. } = self.event_at(index) else { return None };
+        Some(text)
     }
 
     /// `None` unless the record is a fault, a repair or a setting.
     pub(in crate::observe::why) fn fault_role(&self, index: usize) -> Option<FaultRole> {
-        match self.fault(index) {
-            Some(Fault::Policy(_)) => Some(FaultRole::Setting),
-            Some(fault) if self.is_repair(fault) => Some(FaultRole::Repair),
-            Some(_) => Some(FaultRole::Failure),
-            None => self.private_fault(index).map(PrivateFault::role),
-        }
+        Some(match self.fault(index)? {
+            fault if fault.is_scheduling() => FaultRole::Setting,
+            fault if self.is_repair(fault) => FaultRole::Repair,
+            _ => FaultRole::Failure,
+        })
     }
 
-    /// The released fault at `index`.
+    /// The fault at `index`.
     pub(in crate::observe::why) fn fault(&self, index: usize) -> Option<&Fault> {
         match self.event_at(index) {
             TraceEvent::Fault { fault, .. } => Some(fault),
@@ -153,20 +148,24 @@ impl History<'_> {
             (FaultTarget::LinkQuality(from, to), Fault::Link { a, b, .. }) if pair(a, b, from, to) => {
                 effect(!self.is_repair(fault))
             }
-            (
-                FaultTarget::Port(target),
-                Fault::Block { host, port: SWARM_PORT } | Fault::BlockOut { host, port: SWARM_PORT },
-            ) if *host == target => effect(true),
-            (FaultTarget::Port(_), Fault::Unblock(None)) => effect(false),
-            (FaultTarget::Port(target), Fault::Unblock(Some(host)) | Fault::UnblockPort { host, port: SWARM_PORT })
-                if *host == target =>
-            {
+            (FaultTarget::Path(from, to), Fault::Interface { host, .. }) if from != to && [from, to].contains(host) => {
+                fault.cable_change().map(|(_, is_unplugged)| is_unplugged)
+            }
+            (FaultTarget::Port(target), Fault::BlockOut { host, port: SWARM_PORT }) if *host == target => effect(true),
+            (FaultTarget::Port(target), Fault::Unblock(host)) if host.is_none_or(|host| host == target) => {
                 effect(false)
             }
+            (FaultTarget::Port(target), _) => {
+                let (host, port, is_closed) = fault.port_change()?;
+                (host == target && port == SWARM_PORT).then_some(is_closed)
+            }
+            (FaultTarget::DiskLatency(target), Fault::FullDiskLatency(host, _)) if *host == target => effect(true),
             (FaultTarget::DiskLatency(target), Fault::Disk { host, .. }) if *host == target => {
                 effect(!self.is_repair(fault))
             }
-            (FaultTarget::DiskSpace(target), Fault::DiskFull(host)) if *host == target => effect(true),
+            (FaultTarget::DiskSpace(target), Fault::DiskFull(host) | Fault::DiskExhausted(host)) if *host == target => {
+                effect(true)
+            }
             (FaultTarget::DiskSpace(target), Fault::Disk { host, .. }) if *host == target => effect(false),
             (FaultTarget::Clock(target), Fault::ClockDrift { host, drift }) if *host == target => {
                 effect(drift.abs() > MAX_CLOCK_DRIFT)
@@ -204,13 +203,13 @@ impl History<'_> {
                     matches!(lossy, Some(Fault::Link { .. })).then_some(false)
                 }
                 // Workers accept no connections on the swarm port.
-                (FaultTarget::Port(target), Some(Fault::Block { host, .. }))
-                    if *host == target && !self.managers_at(index).contains(&target) =>
+                (FaultTarget::Port(target), Some(fault))
+                    if matches!(fault.port_change(), Some((host, _, true)) if host == target)
+                        && !self.managers_at(index).contains(&target) =>
                 {
                     None
                 }
-                (_, Some(fault)) => self.fault_effect(fault, component),
-                (_, None) => self.private_fault(index).and_then(|fault| private_effect(fault, component)),
+                (_, fault) => fault.and_then(|fault| self.fault_effect(fault, component)),
             };
             match change {
                 Some(true) => {
@@ -292,8 +291,12 @@ impl History<'_> {
             }
             Fault::Resume(host) => vec![FaultTarget::Host(*host)],
             Fault::Heal | Fault::HealHosts(_) => return self.cut_cleared_by(repair),
+            fault @ Fault::Interface { .. } if fault.cable_change().is_some() => return self.cut_cleared_by(repair),
             Fault::Unblock(None) => hosts.map(FaultTarget::Port).collect(),
-            Fault::Unblock(Some(host)) | Fault::UnblockPort { host, .. } => vec![FaultTarget::Port(*host)],
+            Fault::Unblock(Some(host))
+            | Fault::UnblockPort { host, .. }
+            | Fault::Firewall { host, .. }
+            | Fault::Interface { host, .. } => vec![FaultTarget::Port(*host)],
             Fault::LinkDown { a, b, .. } | Fault::LinkFlaps { a, b, .. } | Fault::Link { a, b, .. } => {
                 link_targets(*a, *b).into()
             }
@@ -308,7 +311,8 @@ impl History<'_> {
     /// The newest cut that a `heal` cleared.
     fn cut_cleared_by(&self, repair: usize) -> Option<usize> {
         let healed = match self.fault(repair) {
-            Some(Fault::HealHosts(hosts)) => Some(hosts),
+            Some(Fault::HealHosts(hosts)) => Some(hosts.as_slice()),
+            Some(Fault::Interface { host, .. }) => Some(std::slice::from_ref(host)),
             _ => None,
         };
         let was_cleared = |from: HostId, to: HostId, fault: usize| {
@@ -326,6 +330,9 @@ impl History<'_> {
             }
             Some(Fault::Cut { from: a, to: b } | Fault::LinkDown { a, b, .. } | Fault::LinkFlaps { a, b, .. }) => {
                 was_cleared(*a, *b, index)
+            }
+            Some(Fault::Interface { host, .. }) => {
+                self.world.hosts().iter().any(|other| was_cleared(*host, other.id, index))
             }
             _ => false,
         })
@@ -484,16 +491,6 @@ impl History<'_> {
         self.majority_lost(repair, member, Time::MAX).map(|_| repair).filter(is_new)?;
         repairs.truncate(peers_needed);
         Some((repairs, lost))
-    }
-}
-
-/// Whether a private fault breaks (`true`) or repairs (`false`) a component, or `None` if it does not affect it.
-fn private_effect(fault: &PrivateFault, component: FaultTarget) -> Option<bool> {
-    match fault {
-        PrivateFault::FullDiskLatency(host, _) => (component == FaultTarget::DiskLatency(*host)).then_some(true),
-        // The released fault in its public record has the same effect.
-        PrivateFault::Interface(..) | PrivateFault::DiskExhausted(_) | PrivateFault::Firewall { .. } => None,
-        PrivateFault::Policy(_) | PrivateFault::Rebalancer(_) | PrivateFault::Queue(_) | PrivateFault::Outage => None,
     }
 }
 

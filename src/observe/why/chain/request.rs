@@ -162,9 +162,8 @@ impl History<'_> {
         let mut parts = [FaultTarget::Power(to), FaultTarget::Power(from), FaultTarget::Link(from, to)].into_iter();
         parts.find_map(|part| self.active_fault(end, Time::MAX, &[part])).or_else(|| {
             self.newest_fault(end, |fault| match fault {
-                Fault::Block { host, port: blocked } => *host == to && *blocked == port,
                 Fault::BlockOut { host, port: blocked } => *host == from && *blocked == port,
-                _ => false,
+                _ => fault.port_change() == Some((to, port, true)),
             })
         })
     }

@@ -4,7 +4,7 @@
 
 use crate::i18n::{Locale, Text, t};
 use crate::observe::nearest;
-use crate::swarm::scheduler::Strategy;
+use crate::swarm::scheduler::Policy;
 use std::sync::LazyLock;
 
 /// The documentation of one verb.
@@ -251,7 +251,7 @@ fn details(verb: &str) -> Option<Text> {
         "backup" => t!(help_backup_details),
         "restore" => t!(help_restore_details),
         "policy" => {
-            t!(policy_help_details, policies = Text::lines(Strategy::built_in().map(|policy| policy.description())))
+            t!(policy_help_details, policies = Text::lines(Policy::built_in().map(|policy| policy.description())))
         }
         "queue" => t!(queue_help_details),
         "rebalance" => t!(rebalance_help_details),

@@ -72,7 +72,7 @@ impl Bench {
             task
         });
         let changed: Vec<Task> = changed.collect();
-        self.write(|tx| changed.into_iter().for_each(|task| tx.put_task(task, reason)));
+        self.write(|tx| changed.into_iter().for_each(|task| tx.put_task(task, reason.clone())));
     }
 
     fn assign(&mut self, task: TaskKey, node: NodeKey) {

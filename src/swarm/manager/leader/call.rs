@@ -3,7 +3,7 @@
 //!
 //! Source: control-plane.md §11; raft-and-security.md §1.4, §7.
 
-use super::{Leader, TurnHolder};
+use super::Leader;
 use crate::engine::EventId;
 use crate::net::HostId;
 use crate::swarm::api::{Answer, ApiError, Code, Failure};
@@ -65,7 +65,7 @@ pub enum ReplyTarget {
 impl Leader {
     /// Whether the allocator has changes that are not committed yet.
     fn is_allocating(&self) -> bool {
-        let allocator = TurnHolder::SwarmKit(Writer::Allocator);
+        let allocator = Writer::Allocator;
         self.queued.contains(&allocator) || self.turn.as_ref().is_some_and(|turn| turn.holder == allocator)
     }
 }

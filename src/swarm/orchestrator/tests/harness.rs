@@ -409,7 +409,7 @@ impl World {
         for (change, reason) in &changes {
             let event = self.state.apply(change);
             if self.strict {
-                self.found(change_violation(&event, *reason, &self.state));
+                self.found(change_violation(&event, reason, &self.state));
             }
             self.note(&event);
             events.push(event);

@@ -57,7 +57,7 @@ impl Invariants {
         for (change, reason) in changes {
             match change {
                 Change::Task(new) => match before.tasks.get(new.key) {
-                    None => self.check_created(before, new, *reason, writer, now),
+                    None => self.check_created(before, new, reason, writer, now),
                     Some(old) => {
                         check_task_update(old, new, writer);
                         if old.desired == TaskState::Ready
@@ -95,7 +95,7 @@ impl Invariants {
         }
     }
 
-    fn check_created(&mut self, before: &State, new: &Task, reason: ChangeReason, writer: Writer, now: Time) {
+    fn check_created(&mut self, before: &State, new: &Task, reason: &ChangeReason, writer: Writer, now: Time) {
         assert!(self.ids.insert(new.id.0), "5: {new:?}");
         let mode = before.services.get(new.service).expect("6: a task belongs to a service").spec.mode;
         let slot_is_valid = match mode {
@@ -106,7 +106,7 @@ impl Invariants {
         assert!(slot_is_valid, "7: {new:?}");
         assert_eq!(new.status.state, TaskState::New, "2");
         assert!(matches!(writer, Writer::Orchestrator(_) | Writer::Restart(_) | Writer::Update(_)), "2: {writer:?}");
-        let (ChangeReason::Restart(old) | ChangeReason::NodeInvalid(old)) = reason else { return };
+        let (ChangeReason::Restart(old) | ChangeReason::NodeInvalid(old)) = *reason else { return };
         let Some(old) = before.tasks.get(old) else { return };
         let node = old.node.and_then(|node| before.nodes.get(node));
         let drained = node.is_some_and(|node| node.spec.availability == Availability::Drain);

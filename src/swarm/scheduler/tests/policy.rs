@@ -3,12 +3,12 @@
 use super::lab::{CPU, GIB, SchedulerFixture, capacity};
 use crate::engine::Seed;
 use crate::swarm::object::ServiceKey;
-use crate::swarm::scheduler::{Policy, Strategy, Ties};
+use crate::swarm::scheduler::{Policy, Ties};
 
 /// A cluster of three nodes with four CPUs each.
 fn lab(policy: Policy, seed: u64) -> SchedulerFixture {
     let mut lab = SchedulerFixture::new(Ties::Natural);
-    lab.scheduler.set_strategy(Strategy::Docker(policy));
+    lab.scheduler.set_policy(policy);
     lab.scheduler.set_draws(Seed(seed).stream("test.random", &()));
     for name in ["n1", "n2", "n3"] {
         lab.node(name, |node| capacity(node, 4 * CPU, 64 * GIB));
@@ -68,8 +68,8 @@ fn random_picks_eligible_nodes_reproducibly() {
 
 #[test]
 fn every_policy_respects_the_filters() {
-    for policy in Policy::ALL {
-        let mut lab = lab(policy, 3);
+    for policy in Policy::built_in().filter(Policy::is_from_docker) {
+        let mut lab = lab(policy.clone(), 3);
         let a = service(&mut lab, "a", 20, 1);
         assert_eq!(lab.spread(a), [4, 4, 4], "{policy:?}: twelve fit");
     }
@@ -83,14 +83,13 @@ fn random_and_two_choice_loads_follow_balls_into_bins_theory() {
     const NODES: usize = 256;
     const RUNS: u64 = 8;
     // The expected maxima are the sums over k of 1 - (1 - s(k))^256.
-    for (strategy, shares, maximum) in [
-        (Strategy::Docker(Policy::Random), [0.632, 0.264, 0.080], 4.77),
-        (Strategy::PowerOfTwo, [0.762, 0.230, 0.009], 2.9),
-    ] {
+    for (strategy, shares, maximum) in
+        [(Policy::Random, [0.632, 0.264, 0.080], 4.77), (Policy::PowerOfTwo, [0.762, 0.230, 0.009], 2.9)]
+    {
         let (mut loads, mut maxima) = (Vec::new(), 0);
         for seed in 0..RUNS {
             let mut lab = lab(Policy::Swarm, seed);
-            lab.scheduler.set_strategy(strategy.clone());
+            lab.scheduler.set_policy(strategy.clone());
             for number in 4..=NODES {
                 lab.node(&format!("n{number}"), |_| {});
             }

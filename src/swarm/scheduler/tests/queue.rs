@@ -1,7 +1,7 @@
 //! The queue against the plain scheduler, which filters every pending task against every node in each tick.
 
 use super::super::ties::GROUP;
-use super::super::{Scheduler, Strategy as Policy, Ties};
+use super::super::{Policy, Scheduler, Ties};
 use super::lab::*;
 use super::properties::{Step, apply_step, step};
 use crate::engine::Seed;
@@ -94,7 +94,7 @@ fn schedulers(seed: Option<u64>, policy: usize) -> [SchedulerFixture; 2] {
     [false, true].map(|is_plain| {
         let mut lab = SchedulerFixture::new(seed.map_or(Ties::Natural, shuffled));
         lab.scheduler.queue.is_disabled = is_plain;
-        lab.scheduler.set_strategy(Policy::built_in().nth(policy).unwrap());
+        lab.scheduler.set_policy(Policy::built_in().nth(policy).unwrap());
         lab.scheduler.set_draws(Seed(1).stream("policy", &()));
         lab
     })

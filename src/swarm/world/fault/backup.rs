@@ -5,7 +5,7 @@
 //!
 //! Source: raft-and-security.md §4.5.
 
-use super::FaultError;
+use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::swarm::store::LineageId;
 use crate::swarm::world::{DaemonState, Disk, World};
@@ -19,35 +19,35 @@ pub struct Backup {
 }
 
 impl World {
-    fn check_stopped(&self, host: HostId) -> Result<(), FaultError> {
+    fn check_stopped(&self, host: HostId) -> Result<(), Text> {
         let host = self.host(host);
         if matches!(host.daemon, DaemonState::Running | DaemonState::Starting) {
-            return Err(FaultError::DaemonRuns { host: host.name.to_string() });
+            return Err(t!(fault_error_daemon_running, host = host.name));
         }
         Ok(())
     }
 
-    pub(super) fn check_backup(&self, host: HostId) -> Result<(), FaultError> {
+    pub(super) fn check_backup(&self, host: HostId) -> Result<(), Text> {
         self.check_stopped(host)?;
         let host = self.host(host);
         if host.disk.node.is_none() {
-            return Err(FaultError::NothingThere { host: host.name.to_string() });
+            return Err(t!(fault_error_no_swarm, host = host.name));
         }
         Ok(())
     }
 
-    pub(super) fn check_restore(&self, host: HostId, name: &str) -> Result<(), FaultError> {
+    pub(super) fn check_restore(&self, host: HostId, name: &str) -> Result<(), Text> {
         self.check_stopped(host)?;
         match self.env.backups.get(name) {
             Some(backup) if backup.host == host => Ok(()),
             Some(backup) => {
                 let from = self.env.name(backup.host).to_string();
-                Err(FaultError::OtherHost { name: name.to_owned(), from })
+                Err(t!(fault_error_other_host, name, from))
             }
             None => {
                 let names: Vec<&str> = self.env.backups.keys().map(String::as_str).collect();
                 let hint = if names.is_empty() { String::new() } else { format!("; there is {}", names.join(", ")) };
-                Err(FaultError::NoBackup { name: name.to_owned(), hint })
+                Err(t!(fault_error_no_backup, name, hint))
             }
         }
     }

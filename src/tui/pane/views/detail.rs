@@ -7,7 +7,7 @@ use crate::observe::decision::NodeScores;
 use crate::observe::entries;
 use crate::observe::why::event::{causes, direct_effects};
 use crate::session::{Session, Timeline};
-use crate::swarm::scheduler::{Policy, Strategy};
+use crate::swarm::scheduler::Policy;
 use crate::tui::canvas::Subject;
 use crate::tui::comparison::Comparison;
 use crate::tui::events::sentence;
@@ -179,7 +179,7 @@ fn compared_task(labels: &Messages, comparison: &Comparison, task: &str, events:
 /// The values that ranked the nodes, if the scheduler's table lacks them.
 fn score_lines(labels: &Messages, session: &Session, scores: &NodeScores) -> String {
     let env = &scores.world.as_deref().unwrap_or(session.world()).env;
-    if !matches!(env.strategy(), Strategy::Docker(policy) if policy != Policy::Swarm) || scores.parts.is_empty() {
+    if !matches!(env.policy, Policy::Spread | Policy::Binpack | Policy::Random) || scores.parts.is_empty() {
         return String::new();
     }
     let mut values = Vec::new();

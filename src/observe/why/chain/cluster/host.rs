@@ -31,7 +31,7 @@ impl History<'_> {
             |event: &TraceEvent| matches!(event, TraceEvent::SwarmStopped { host: target, .. } if *target == host);
         let stopped = self.before(at, stopped)?;
         let full = self.cause(stopped)?;
-        let is_full = matches!(self.fault(full), Some(Fault::DiskFull(_)));
+        let is_full = matches!(self.fault(full), Some(Fault::DiskFull(_) | Fault::DiskExhausted(_)));
         self.last_repair(at, &[FaultTarget::DiskSpace(host)]).filter(|repair| is_full && stopped < *repair)
     }
 
@@ -95,7 +95,7 @@ impl History<'_> {
         }
         let end = self.records.len();
         for (_, port) in self.world.env.net.blocked().filter(|(target, port)| *target == host && *port != SWARM_PORT) {
-            let blocks = |fault: &Fault| matches!(fault, Fault::Block { host: target, port: blocked } if *target == host && *blocked == port);
+            let blocks = |fault: &Fault| fault.port_change() == Some((host, port, true));
             if let Some(fault) = self.newest_fault(end, blocks).filter(|fault| !reported.contains(fault)) {
                 out.note(t!(why_node_port_blocked, port, node, purpose = port_purpose(port)));
                 self.render_chain(&[fault], out);

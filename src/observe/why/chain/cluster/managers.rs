@@ -26,19 +26,19 @@ pub(in crate::observe::why) fn is_demoted(world: &World, host: &Host) -> bool {
 impl History<'_> {
     pub(in crate::observe::why::chain) fn cause_of_election(&self, at: usize) -> Option<usize> {
         match self.event_at(at) {
-            TraceEvent::Leads { host: member_host, term: leader_term } => self.before(
+            TraceEvent::Leads { host: member_host, term: leader_term, .. } => self.before(
                 at,
                 |event| matches!(event, TraceEvent::Elected { host, term } if host == member_host && term == leader_term),
             ),
             TraceEvent::Elected { host: member_host, term: won_term } => self.before(
                 at,
-                |event| matches!(event, TraceEvent::Candidate { host, term } if host == member_host && term == won_term),
+                |event| matches!(event, TraceEvent::Candidate { host, term, .. } if host == member_host && term == won_term),
             ),
             TraceEvent::Candidate { host: member_host, .. } => self.cause_of_candidacy(at, *member_host),
             TraceEvent::SteppedDown { host: member_host, term: newer_term, no_quorum: false } => {
                 let other = |wanted_term: Option<u64>| {
                     self.before(at, |event| {
-                        matches!(event, TraceEvent::Candidate { host, term }
+                        matches!(event, TraceEvent::Candidate { host, term, .. }
                             if host != member_host && wanted_term.is_none_or(|wanted_term| *term == wanted_term))
                     })
                 };
@@ -59,7 +59,7 @@ impl History<'_> {
             self.before(at, |event| matches!(event, TraceEvent::Leads { host, .. } if *host == member_host))?;
         let TraceEvent::Leads { term: leadership, .. } = self.event_at(leadership) else { return None };
         (0..at).rev().find_map(|index| {
-            let TraceEvent::Candidate { host, term } = self.event_at(index) else { return None };
+            let TraceEvent::Candidate { host, term, .. } = self.event_at(index) else { return None };
             let components = between(member_host, *host);
             let was_cut_off =
                 *host != member_host && term > leadership && self.active_fault(index, Time::MAX, &components).is_some();

@@ -52,7 +52,7 @@ fn alive<'a>(cx: &Context<'a>, service: &Service) -> Vec<&'a Task> {
 fn creation_reason(cx: &Context<'_>, task: &Task) -> Option<ChangeReason> {
     let record = cx.history.creation_record(cx.history.records.len(), task.key)?;
     let TraceEvent::Task { why, .. } = cx.history.event_at(record) else { return None };
-    Some(*why)
+    Some(why.clone())
 }
 
 /// An update has stopped tasks whose replacements do not run yet.

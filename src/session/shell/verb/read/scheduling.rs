@@ -3,15 +3,15 @@
 use super::{Duration, LocatedError, ParseResult, Reader, Span, either, nearest, unquoted};
 use crate::i18n::{Text, t};
 use crate::session::verbs::scheduling::{
-    POLICIES, blocking_order, check_name, check_order_name, custom, custom_order, named_order, unknown_order,
+    blocking_order, check_name, check_order_name, custom, custom_order, named_order, unknown_order,
 };
 use crate::swarm::rebalancer::Rebalancing;
-use crate::swarm::scheduler::{QueueOrder, Strategy};
+use crate::swarm::scheduler::{Policy, QueueOrder};
 
 /// A command that changes a scheduling setting, or with `None` shows it.
 #[derive(Clone, Debug)]
 pub(crate) enum SchedulingCommand {
-    Policy(Option<Strategy>),
+    Policy(Option<Policy>),
     Queue(Option<QueueOrder>),
     Rebalance(Option<Rebalancing>),
 }
@@ -39,7 +39,7 @@ impl Reader<'_> {
         match self.verb {
             "rebalance" => self.rebalancing().map(SchedulingCommand::Rebalance),
             "queue" => self.queue_order().map(SchedulingCommand::Queue),
-            _ => self.strategy().map(SchedulingCommand::Policy),
+            _ => self.policy().map(SchedulingCommand::Policy),
         }
     }
 
@@ -74,20 +74,22 @@ impl Reader<'_> {
         self.finish(Some(order))
     }
 
-    fn strategy(&mut self) -> ParseResult<Option<Strategy>> {
+    fn policy(&mut self) -> ParseResult<Option<Policy>> {
         let Some(arg) = self.take() else { return Ok(None) };
-        if let Some(strategy) = self.definition(arg.span, check_name, custom)? {
-            return Ok(Some(strategy));
+        if let Some(policy) = self.definition(arg.span, check_name, custom)? {
+            return Ok(Some(policy));
         }
         self.no_operators()?;
-        let strategy = Strategy::named(&arg.text).ok_or_else(|| {
-            let message = t!(argument_unknown_policy, word = arg.text, names = POLICIES.join(", "));
-            LocatedError::new(arg.span, message).help(match nearest(&arg.text, POLICIES) {
-                Some(near) => t!(suggest_command, command = near),
-                None => t!(argument_policy_help),
-            })
+        let policy = Policy::named(&arg.text).ok_or_else(|| {
+            let message = t!(argument_unknown_policy, word = arg.text, names = Policy::built_in_names().join(", "));
+            LocatedError::new(arg.span, message).help(
+                match nearest(&arg.text, Policy::built_in_names().iter().map(String::as_str)) {
+                    Some(near) => t!(suggest_command, command = near),
+                    None => t!(argument_policy_help),
+                },
+            )
         })?;
-        self.finish(Some(strategy))
+        self.finish(Some(policy))
     }
 
     fn rebalancing(&mut self) -> ParseResult<Option<Rebalancing>> {
