@@ -23,7 +23,7 @@ mod typing;
 mod verbs;
 
 pub use command_log::CompletedCommand;
-pub(crate) use command_log::changes;
+pub(crate) use command_log::{changes, effect};
 pub(crate) use command_log::command_pattern::CommandPattern;
 pub(crate) use command_log::command_trace::StepCommands;
 pub(crate) use command_log::failures::{FailedCommand, Unavailable};
@@ -62,7 +62,7 @@ pub(crate) use typing::keyboard;
 pub(crate) use typing::mistakes;
 pub use typing::prompt::{Prompt, localized_greeting};
 pub use typing::read_only::{is_known_line, is_read_only_line};
-pub(crate) use typing::read_only::{is_read_only_program, lets_time_pass};
+pub(crate) use typing::read_only::{is_read_only_program, lets_time_pass, may_read_trace};
 pub(crate) use typing::suggestion::command_words;
 pub(crate) use verbs::background::TrafficSwitch;
 pub(crate) use verbs::diagnosis::AssessmentCache;

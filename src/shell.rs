@@ -28,4 +28,4 @@ pub(crate) use system::{
     Account, Disposition, Effect, Exec, Failure, Flavor, Lookup, Metadata, NOT_FOUND, Pid, Stream, System,
 };
 pub(crate) use text::{absolute, lossy, quote};
-pub(crate) use tools::changed_mode;
+pub(crate) use tools::{GrepSearch, changed_mode};

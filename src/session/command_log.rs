@@ -6,6 +6,7 @@
 pub(crate) mod changes;
 pub(super) mod command_pattern;
 pub(super) mod command_trace;
+pub(crate) mod effect;
 pub(super) mod failures;
 
 use super::{Entry, Input, Session, TerminalId};
@@ -14,6 +15,7 @@ use crate::engine::Time;
 use crate::net::HostId;
 use crate::shell::lossy;
 use command_pattern::Context;
+use effect::Effect;
 use std::sync::Arc;
 
 /// Maximum number of commands in the log. Beyond it, the older half is dropped.
@@ -37,6 +39,7 @@ pub struct CompletedCommand {
     pub text: String,
     /// Whether a daemon made a change for the command, even if the command failed.
     pub changed: bool,
+    pub(crate) effect: Effect,
     /// The index of the input line that contains the command.
     pub(crate) input: usize,
     /// The terminal's working directory.
@@ -209,7 +212,8 @@ impl Session {
         let is_from_terminal = |entry: &Entry| matches!(&entry.input, Input::Typed { terminal, .. } if *terminal == id);
         let input = self.inputs.iter().rposition(is_from_terminal).unwrap_or(0);
         let (dir, started) = (self.terminals[id.0].dir.clone(), self.world.now());
-        CompletedCommand { terminal: id, host, words, input, dir, started, context, ..CompletedCommand::default() }
+        let effect = Effect::of(&words);
+        CompletedCommand { terminal: id, host, words, effect, input, dir, started, context, ..CompletedCommand::default() }
     }
 
     /// Whether an input line had no effect: all its commands have finished and failed, and no daemon made a change for

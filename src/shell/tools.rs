@@ -21,6 +21,7 @@ mod sort;
 mod words;
 
 pub(crate) use files::changed_mode;
+pub(crate) use grep::GrepSearch;
 pub(super) use options::Options;
 pub(super) use words::xargs;
 

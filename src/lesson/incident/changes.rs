@@ -3,9 +3,12 @@
 use super::Incident;
 use crate::observe::{View, WorldView};
 use crate::session::{CompletedCommand, Session};
+use crate::session::effect::{ContainerChange, Effect, Membership, Power};
+use crate::swarm::object::Availability;
 use std::collections::BTreeSet;
+use std::slice::from_ref;
 
-/// A shorter prefix of an id could be the value of a flag.
+/// Shorter prefixes of an id are not resolved.
 const MIN_ID_PREFIX: usize = 4;
 
 /// What a command acts on.
@@ -74,53 +77,56 @@ impl Names {
         }
     }
 
-    /// The services, stacks or nodes that a docker command has changed.
-    fn docker_targets(&self, command: &CompletedCommand) -> Vec<Target> {
-        let is_any = |group: &str, actions: &[&str]| actions.iter().any(|it| command.is(&format!("{group} {it}")));
-        // From the last to the first, because the value of a flag can equal a name.
-        let words = || command.words.iter().skip(2).rev();
-        if is_any("docker service", &["update", "rollback"]) {
-            words().find_map(|word| resolve(&self.services, word)).map(Target::Service).into_iter().collect()
-        } else if is_any("docker service", &["scale"]) {
-            words().filter_map(|word| resolve(&self.services, word.split_once('=')?.0)).map(Target::Service).collect()
-        } else if is_any("docker stack", &["deploy"]) {
-            let has_services = |stack: &Target| self.services.iter().any(|(_, name)| stack.includes_service(name));
-            words().map(|word| Target::Stack(word.clone())).find(has_services).into_iter().collect()
-        } else if is_any("docker", &["kill", "restart", "rm", "stop", "update"]) {
+    /// A command that administers a host counts even if it finds nothing to do, as `boot` does on a running host.
+    fn targets(&self, command: &CompletedCommand) -> Vec<Target> {
+        let services = |objects: &[(String, String)], words: &[String]| {
             // The name of a task's container starts with that of its service.
-            let service = |word: &String| resolve(&self.containers, word.split('.').next()?);
-            words().filter_map(service).map(Target::Service).collect()
-        } else if is_any("docker node", &["update", "promote", "demote", "rm"]) {
-            words().filter_map(|word| resolve(&self.nodes, word)).map(Target::Host).collect()
-        } else if is_any("docker swarm", &["init", "join", "leave", "unlock"]) {
-            vec![Target::Host(command.host.to_string())]
-        } else {
-            Vec::new()
+            let names = words.iter().filter_map(|word| word.split('.').next());
+            names.filter_map(|name| resolve(objects, name)).map(Target::Service).collect()
+        };
+        let nodes = |words: &[String]| words.iter().filter_map(|it| resolve(&self.nodes, it)).map(Target::Host).collect();
+        match &command.effect {
+            Effect::Power(power, hosts) | Effect::Daemon(power, hosts) if *power != Power::Kill => {
+                self.hosts.iter().filter(|host| hosts.contains(host)).cloned().map(Target::Host).collect()
+            }
+            Effect::Administer { .. } => vec![Target::Host(command.host.to_string())],
+            _ if !command.changed => Vec::new(),
+            Effect::UpdateService { service, .. } | Effect::RollBack(service) => {
+                services(&self.services, from_ref(service))
+            }
+            Effect::Scale(names) => services(&self.services, names),
+            Effect::DeployStack(name) => {
+                let has_services = |stack: &Target| self.services.iter().any(|(_, name)| stack.includes_service(name));
+                Vec::from_iter(Some(Target::Stack(name.clone())).filter(has_services))
+            }
+            Effect::Containers(change, names) if *change != ContainerChange::Freeze => services(&self.containers, names),
+            Effect::UpdateNode { node, .. } => nodes(from_ref(node)),
+            Effect::ChangeRoles(names) | Effect::RemoveNodes(names) => nodes(names),
+            Effect::Membership(_) => vec![Target::Host(command.host.to_string())],
+            _ => Vec::new(),
         }
     }
 
-    /// A command that administers a host counts even if it finds nothing to do, as `boot` does on a running host.
     fn changes(&self, command: &CompletedCommand) -> Vec<Change> {
-        let words: Vec<&str> = command.words.iter().map(String::as_str).collect();
-        let has = |wanted: &[&str]| words.iter().any(|word| wanted.contains(word));
-        let is_on_own_host = match words[..] {
-            ["systemctl" | "service", ..] => has(&["start", "stop", "restart"]),
-            ["ufw", ..] => has(&["allow", "deny", "reject", "delete", "default", "enable", "disable", "reset"]),
-            ["ip", ..] => has(&["set"]),
+        let disrupts_host = match &command.effect {
+            Effect::Power(power, _) | Effect::Daemon(power, _) => *power != Power::Start,
+            Effect::Administer { is_stop } => *is_stop,
+            Effect::UpdateNode { availability, .. } => *availability == Some(Availability::Drain),
+            Effect::Membership(change) => !matches!(change, Membership::Join | Membership::Unlock),
             _ => false,
         };
-        let targets = match words[..] {
-            ["docker", ..] if command.changed => self.docker_targets(command),
-            ["boot" | "stop", ..] | ["docker-machine", "start" | "stop" | "restart", ..] => {
-                self.hosts.iter().filter(|host| has(&[host.as_str()])).cloned().map(Target::Host).collect()
-            }
-            _ if is_on_own_host => vec![Target::Host(command.host.to_string())],
-            _ => Vec::new(),
-        };
-        let disrupts_host = has(&["stop", "restart", "down", "drain", "--availability=drain", "leave", "init"]);
         let change = |target| Change { is_disruptive: disrupts_host || !matches!(target, Target::Host(_)), target };
-        targets.into_iter().map(change).collect()
+        self.targets(command).into_iter().map(change).collect()
     }
+}
+
+/// The commands since `start` that count for the damage.
+pub(super) fn counted_commands<'a>(start: &Session, session: &'a Session) -> impl Iterator<Item = &'a CompletedCommand> {
+    let counts_all = session.world().env.rules.global_flags_count;
+    let has_global_flag = |command: &CompletedCommand| {
+        command.program() == "docker" && command.words.get(1).is_some_and(|word| word.starts_with('-'))
+    };
+    session.done_since(start.done()).iter().map(|command| &**command).filter(move |it| counts_all || !has_global_flag(it))
 }
 
 /// The changes of a student that the solution does not make.
@@ -143,7 +149,7 @@ impl Changes {
     ) -> Self {
         let names = Names::new(incident, start, restored);
         let changes = |session: &Session| -> BTreeSet<Change> {
-            session.done_since(start.done()).iter().flat_map(|command| names.changes(command)).collect()
+            counted_commands(start, session).flat_map(|command| names.changes(command)).collect()
         };
         let needed = changes(solution);
         let broken = incident.causes.iter().flat_map(|cause| &cause.uses).cloned().map(Target::Service);

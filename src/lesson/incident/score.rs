@@ -7,6 +7,8 @@ use super::assess::{Recovery, Unmet, run_repair, running_tasks};
 use super::changes::{Changes, Target};
 use crate::engine::{Duration, Time};
 use crate::observe::{View, WorldView};
+use super::changes::counted_commands;
+use crate::session::effect::Effect;
 use crate::session::Directive;
 use crate::session::{Input, Observed, Recording, Session, TerminalId};
 use std::collections::BTreeSet;
@@ -20,9 +22,6 @@ pub(crate) const HINT_COST: u32 = 5;
 pub(crate) const REFUSAL_COST: u32 = 5;
 /// The points that each service or host costs that was changed although it was not at fault. One per cause is free.
 const NEEDLESS_COST: u32 = 15;
-/// The commands that count as updates.
-const UPDATES: [&str; 4] =
-    ["docker service update", "docker service scale", "docker service rollback", "docker node update"];
 /// The points that each update costs beyond the free ones.
 const UPDATE_COST: u32 = 2;
 /// The time to investigate one cause, on top of what the solution itself takes. Only revision 1 scores it.
@@ -323,8 +322,10 @@ impl Incident {
 
 /// The number of commands that have changed a service or a node since the start.
 fn updates(start: &Session, session: &Session) -> u32 {
-    let commands = session.done_since(start.done()).iter();
-    commands.filter(|command| command.changed && UPDATES.iter().any(|update| command.is(update))).count() as u32
+    let is_update = |effect: &Effect| {
+        matches!(effect, Effect::UpdateService { .. } | Effect::Scale(_) | Effect::RollBack(_) | Effect::UpdateNode { .. })
+    };
+    counted_commands(start, session).filter(|command| command.changed && is_update(&command.effect)).count() as u32
 }
 
 /// The student's terminal is the last one opened before the incident is reported.

@@ -2,6 +2,7 @@
 
 use super::{RIGHT_IMAGE, SERVICE, TRIED_COMMAND, WORKER, WRONG_IMAGE};
 use crate::engine::{Duration, Time};
+use crate::session::effect::{Effect, Power};
 use crate::session::{CompletedCommand, Input, Session};
 use serde::Serialize;
 
@@ -79,29 +80,26 @@ pub(super) fn cut_worker_at(session: &Session, time: Time) -> bool {
 }
 
 fn classify(command: &CompletedCommand) -> Option<(Story, Button)> {
-    let (program, arguments) = command.words.split_first()?;
-    let button = match program.as_str() {
-        "kill" | "stop" => Button::Break,
-        "boot" => Button::Repair,
-        "docker" => return Some((Story::Release, release_button(arguments)?)),
-        _ => return None,
-    };
-    // The worker's story is about a power cut.
-    if program != "stop" && arguments.iter().any(|host| host == WORKER) {
-        return Some((Story::Worker, button));
-    }
-    arguments.iter().any(|host| MANAGERS.contains(&host.as_str())).then_some((Story::Quorum, button))
-}
-
-fn release_button(arguments: &[String]) -> Option<Button> {
-    let [object, verb, rest @ ..] = arguments else { return None };
-    if object != "service" || !rest.iter().any(|word| word == SERVICE) {
-        return None;
-    }
-    match verb.as_str() {
-        "rollback" => Some(Button::Repair),
-        "update" if rest.iter().any(|word| word.ends_with(WRONG_IMAGE)) => Some(Button::Break),
-        "update" if rest.iter().any(|word| word.ends_with(RIGHT_IMAGE)) => Some(Button::Repair),
+    let names = |hosts: &[String], wanted: &[&str]| hosts.iter().any(|host| wanted.contains(&host.as_str()));
+    let button = |power: &Power| if *power == Power::Start { Button::Repair } else { Button::Break };
+    match &command.effect {
+        // The worker's story is about a power cut.
+        Effect::Power(power @ (Power::Kill | Power::Start), hosts) if names(hosts, &[WORKER]) => {
+            Some((Story::Worker, button(power)))
+        }
+        Effect::Power(power, hosts) | Effect::Daemon(power, hosts)
+            if *power != Power::Restart && names(hosts, &MANAGERS) =>
+        {
+            Some((Story::Quorum, button(power)))
+        }
+        Effect::RollBack(service) | Effect::UpdateService { service, is_rollback: true, .. } if service == SERVICE => {
+            Some((Story::Release, Button::Repair))
+        }
+        Effect::UpdateService { service, image: Some(image), .. } if service == SERVICE => {
+            let is_wrong = image.ends_with(WRONG_IMAGE);
+            let button = if is_wrong { Button::Break } else { Button::Repair };
+            (is_wrong || image.ends_with(RIGHT_IMAGE)).then_some((Story::Release, button))
+        }
         _ => None,
     }
 }

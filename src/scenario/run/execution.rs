@@ -9,6 +9,7 @@ use super::verdicts::VerdictLog;
 use super::{Observations, PlannedFaults, Run, RunOptions};
 use crate::engine::{Duration, Time};
 use crate::scenario::{ExpectationOutcome, Scenario, chaos};
+use crate::session::may_read_trace;
 use crate::session::Session;
 use crate::session::rerun::Pinned;
 use crate::session::undisturbed::Undisturbed;
@@ -38,11 +39,8 @@ impl<'a> Execution<'a> {
         let config = plan.config_with(options);
         let planned = plan.plan_faults(&config);
         let mut runner = Runner::new(plan, &config, &planned.faults);
-        // `why` and `journalctl` read the trace, and a step must give the same result in a sweep as in a single run.
-        let scripts = plan.steps.iter().map(|step| &*step.run).chain(plan.files.values().map(|file| file.content()));
-        let mut words = scripts.flat_map(|script| script.split(|c: char| !c.is_alphanumeric()));
-        let mut session =
-            Session::with_trace(&config, options.trace || words.any(|word| matches!(word, "why" | "journalctl")));
+        let mut scripts = plan.steps.iter().map(|step| &*step.run).chain(plan.files.values().map(|file| file.content()));
+        let mut session = Session::with_trace(&config, options.trace || scripts.any(may_read_trace));
         runner.set_up(&mut session, plan);
         let end = Time::ZERO + plan.duration;
         Self { plan, session, planned, verdicts: None, runner, end, stop_reason: None, is_control: false }

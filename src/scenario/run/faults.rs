@@ -2,22 +2,20 @@
 
 use crate::engine::Time;
 use crate::observe::events::role_of;
-use crate::session::undisturbed::DISRUPTIONS;
+use crate::session::effect::Effect;
 use crate::session::{CompletedCommand, Session};
 use crate::swarm::world::{Fault, FaultRole, World};
 
 /// The most commands in a [`listing`].
 const MAX_LISTED: usize = 20;
 
-const REMOVALS: [&str; 2] = ["docker service rm", "docker stack rm"];
-
 /// The time and the command of each fault and recovery, random or not, in order.
 pub(crate) fn of(session: &Session) -> Vec<(Time, String)> {
     let world = session.world();
     let injections = world.env.injections().filter(|(_, _, fault)| role_of(world, fault) != FaultRole::Setting);
     let mut faults: Vec<_> = injections.map(|(at, command, fault)| (at, description(world, command, fault))).collect();
-    let mut commands = successful(session, &DISRUPTIONS);
-    let removals = successful(session, &REMOVALS);
+    let mut commands = successful(session, Effect::acts_like_fault);
+    let removals = successful(session, |effect| matches!(effect, Effect::RemoveServices | Effect::RemoveStacks));
     // A workload removes its services as a matter of routine.
     if removals.len() <= MAX_LISTED {
         commands.extend(removals);
@@ -40,20 +38,16 @@ fn description(world: &World, command: &str, fault: &Fault) -> String {
     }
 }
 
-fn successful<'a>(session: &'a Session, patterns: &[&str]) -> Vec<&'a CompletedCommand> {
+fn successful(session: &Session, selects: fn(&Effect) -> bool) -> Vec<&CompletedCommand> {
     let commands = session.done_since(0).iter().map(|command| &**command);
-    let effective =
-        commands.filter(|command| command.status == 0 && !command.words.iter().any(|word| word == "--help"));
-    effective.filter(|command| patterns.iter().any(|pattern| command.is(pattern))).collect()
+    commands.filter(|command| command.status == 0 && selects(&command.effect)).collect()
 }
 
 /// The latest faults and drains up to a time, one to a line under a heading. Empty if there were none.
 pub(crate) fn listing(session: &Session, until: Time) -> String {
     let mut faults = of(session);
-    for command in successful(session, &["docker node update"]) {
-        if command.words.iter().any(|word| word.starts_with("--availability")) {
-            faults.push((command.started(), command.words.join(" ")));
-        }
+    for command in successful(session, |effect| matches!(effect, Effect::UpdateNode { availability: Some(_), .. })) {
+        faults.push((command.started(), command.words.join(" ")));
     }
     faults.sort_by_key(|(at, _)| *at);
     faults.retain(|(at, _)| *at <= until);

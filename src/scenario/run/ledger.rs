@@ -7,6 +7,8 @@ use crate::net::HostId;
 use crate::observe::events::role_of;
 use crate::observe::{WorldView, nearest};
 use crate::predicate::{NameKind, TextTest};
+use crate::session::effect::Effect;
+use crate::swarm::object::Availability;
 use crate::session::{CompletedCommand, Session};
 use crate::swarm::daemon::image::{catalogue_name, familiar, repository, tagged};
 use crate::swarm::world::{Fault, FaultRole};
@@ -83,6 +85,7 @@ impl Ledger {
     }
 
     fn add(&mut self, command: &CompletedCommand, session: &Session) {
+        self.release_commands.add(command, session.world().now());
         let words = &command.words[..];
         let (name, arguments) = match words.split_first() {
             Some((program, rest)) if program == "docker" => match command_named(rest) {
@@ -92,9 +95,8 @@ impl Ledger {
             Some((program, [image, _, ..])) if program == "image" && command.status == 0 => {
                 return self.image_commands.push((command.started(), image.clone(), words.join(" ")));
             }
-            _ => return self.release_commands.add_other(command, session.world().now()),
+            _ => return,
         };
-        self.release_commands.add_docker(name, command, session.world().now());
         let arguments = || arguments.iter().flat_map(|word| word.splitn(2, '='));
         let values = || arguments().filter(|word| !word.starts_with('-')).map(str::to_owned);
         match name {
@@ -125,9 +127,10 @@ impl Ledger {
         if matches!(name, "service create" | "service update" | "run" | "create" | "pull" | "push" | "tag") {
             self.images.extend(values());
         }
-        let kind = match name {
-            "service update" | "service rollback" => DisturbanceKind::Replacement,
-            "node update" if arguments().any(|word| word == "drain") => DisturbanceKind::Replacement,
+        let kind = match command.effect {
+            Effect::UpdateService { .. }
+            | Effect::RollBack(_)
+            | Effect::UpdateNode { availability: Some(Availability::Drain), .. } => DisturbanceKind::Replacement,
             _ => DisturbanceKind::Change,
         };
         if command.changed {

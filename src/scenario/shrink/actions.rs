@@ -1,5 +1,7 @@
 //! Splits the steps of a run into the commands that shrinking can remove, and ties each fault to its recovery.
 
+use crate::docker::CommandLine;
+use crate::session::effect::Effect;
 use crate::engine::Duration;
 use crate::net::LinkSpec;
 use crate::scenario::run::RunOptions;
@@ -211,16 +213,8 @@ fn effects(command: &Command, healthy: LinkSpec) -> Vec<(Change, Scope)> {
         Kind::Raw => command.text.split_whitespace().collect(),
         _ => command.literal_words().into_iter().map(Option::unwrap_or_default).collect(),
     };
-    let has = |wanted: &str| words.iter().any(|word| word.rsplit('=').next() == Some(wanted));
     let change = match words[..] {
-        ["docker", "node", "update", ..] if has("drain") || has("pause") => {
-            return vec![(Change::Breaks, vec!["availability".into()])];
-        }
-        ["docker", "node", "update", ..] if has("active") => Change::MayRepair,
-        ["docker", "service", "update", ..] if has("--force") || has("--rollback") => Change::MayRepair,
-        ["docker", "swarm", "init" | "join" | "leave" | "unlock", ..]
-        | ["docker", "node", "promote" | "demote" | "rm", ..]
-        | ["docker", "service", "rollback", ..] => Change::MayRepair,
+        ["docker", ref arguments @ ..] => return docker_effects(arguments),
         // The target of a lab command with a variable in it is known only at run time.
         ["boot" | "resume" | "heal" | "unblock" | "restore" | "disk" | "link" | "clock", ..] => Change::MayRepair,
         ["kill" | "stop" | "pause" | "partition" | "cut" | "block" | "crash" | "unhealthy", ..] => Change::Breaks,
@@ -229,6 +223,23 @@ fn effects(command: &Command, healthy: LinkSpec) -> Vec<(Change, Scope)> {
         _ => return Vec::new(),
     };
     vec![(change, Scope::new())]
+}
+
+/// An argument that is known only at run time is empty.
+fn docker_effects(arguments: &[&str]) -> Vec<(Change, Scope)> {
+    let arguments = Vec::from_iter(arguments.iter().map(|word| (*word).to_owned()));
+    let line = CommandLine::parse(&arguments).or_else(|| CommandLine::parse_partial(&arguments).ok());
+    match line.map_or(Effect::Other, Effect::of_docker) {
+        update if update.withdraws_node() => effect(Change::Breaks, &["availability"]),
+        Effect::UpdateNode { availability: Some(_), .. }
+        | Effect::UpdateService { is_forced: true, .. }
+        | Effect::UpdateService { is_rollback: true, .. }
+        | Effect::RollBack(_)
+        | Effect::Membership(_)
+        | Effect::ChangeRoles(_)
+        | Effect::RemoveNodes(_) => effect(Change::MayRepair, &[]),
+        _ => Vec::new(),
+    }
 }
 
 /// The scopes of the faults that `link ... ok` repairs.

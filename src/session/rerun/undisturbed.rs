@@ -3,24 +3,11 @@
 use crate::engine::{Duration, Time};
 use crate::observe::events::role_of;
 use crate::predicate::{Condition, Watcher};
+use crate::session::effect::Effect;
 use crate::session::terminal::Process;
 use crate::session::{CompletedCommand, Session, TerminalId};
 use crate::swarm::world::{Fault, FaultRole, World};
 use std::collections::{BTreeMap, VecDeque};
-
-/// The Docker commands that act like a fault or its recovery.
-pub(crate) const DISRUPTIONS: [&str; 10] = [
-    "docker kill",
-    "docker stop",
-    "docker restart",
-    "docker pause",
-    "docker unpause",
-    "docker rm -f",
-    "docker rm --force",
-    "docker swarm leave",
-    "docker node rm",
-    "docker swarm init --force-new-cluster",
-];
 
 /// Something that can get in the way of an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,14 +38,11 @@ impl Disruption {
     }
 
     pub(crate) fn of_command(command: &CompletedCommand) -> Option<Self> {
-        if !command.is("docker node update") {
-            return DISRUPTIONS.iter().any(|pattern| command.is(pattern)).then_some(Self::Setting);
+        match &command.effect {
+            effect if effect.acts_like_fault() || effect.withdraws_node() => Some(Self::Setting),
+            Effect::UpdateNode { changes_labels: true, .. } => Some(Self::Label),
+            _ => None,
         }
-        let mut arguments = command.words.iter().flat_map(|word| word.split('='));
-        if arguments.clone().any(|word| matches!(word, "drain" | "pause")) {
-            return Some(Self::Setting);
-        }
-        arguments.any(|word| word.starts_with("--label")).then_some(Self::Label)
     }
 }
 

@@ -4,10 +4,10 @@ use super::pasted::Pasted;
 use super::{Script, Settings};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
-use crate::session::shell::NETWORK_CLIENTS;
+use crate::session::effect::Effect;
 use crate::session::typing::read_only::{is_query_line, is_read_only_program};
 use crate::session::{
-    CompletedCommand, Input, Marker, Recording, Session, Terminal, TerminalId, is_read_only_line, lets_time_pass,
+    CompletedCommand, Input, Marker, Recording, Session, Terminal, TerminalId, is_read_only_line, lets_time_pass, may_read_trace,
 };
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -50,11 +50,7 @@ fn may_change(command: &CompletedCommand) -> bool {
 }
 
 fn sends_requests(command: &CompletedCommand) -> bool {
-    matches!(command.program(), "load" | "open") || NETWORK_CLIENTS.contains(&command.program())
-}
-
-fn sets_scheduling(command: &CompletedCommand) -> bool {
-    matches!(command.program(), "policy" | "queue" | "rebalance") && command.words.len() > 1
+    command.effect == Effect::SendRequests
 }
 
 /// One input of the user.
@@ -168,7 +164,7 @@ impl Observer {
         let commands = session.done_since(self.seen_commands);
         self.seen_commands = session.done();
         for command in commands {
-            if sets_scheduling(command) {
+            if command.effect == Effect::SetScheduling {
                 self.found.scheduling_commands += 1;
                 if !session.has_changed_scheduling() {
                     self.found.settings.clear();
@@ -289,10 +285,11 @@ impl UserInputs {
         indices.filter(|index| !self.inputs[*index].pasted.is_empty()).map(|index| self.quote(index)).collect()
     }
 
-    /// Whether a line that other seeds repeat reads the trace.
+    /// Whether a line or a file that other seeds repeat may read the trace.
     pub(crate) fn need_trace(&self) -> bool {
         self.inputs.iter().any(|input| match &input.input {
-            Input::Typed { text, .. } => !input.is_query && (text.contains("why") || text.contains("journalctl")),
+            Input::Typed { text, .. } => !input.is_query && may_read_trace(text),
+            Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. } => may_read_trace(&String::from_utf8_lossy(content)),
             _ => false,
         })
     }

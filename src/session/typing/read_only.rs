@@ -106,6 +106,11 @@ pub(crate) fn lets_time_pass(text: &str) -> bool {
     })
 }
 
+/// Whether a script or a file may run `why` or `journalctl`. It then needs the trace, to give the same result in every run.
+pub(crate) fn may_read_trace(text: &str) -> bool {
+    text.split(|c: char| !c.is_alphanumeric()).any(|word| matches!(word, "why" | "journalctl"))
+}
+
 fn writes_file(redirect: &Redirect) -> bool {
     match (redirect.mode, redirect.target.literal()) {
         (Mode::Read | Mode::Here, _) | (_, Some("/dev/null")) => false,

@@ -9,9 +9,31 @@ const OPTIONS: &str = "i=ignore-case v=invert-match c=count n=line-number E=exte
     s=no-messages e:regexp A:after-context B:before-context C:context m:max-count r=recursive R=dereference-recursive \
     P=perl-regexp";
 
+/// What a `grep` looks for.
+pub(crate) struct GrepSearch {
+    pub pattern: String,
+    pub ignores_case: bool,
+}
+
+impl GrepSearch {
+    /// `None` unless its success means that it has found this one pattern.
+    pub(crate) fn of(args: &[String]) -> Option<Self> {
+        let options = Options::anywhere("grep", &significant(args.iter().map(String::as_str)), OPTIONS).ok()?;
+        let pattern = match Vec::from_iter(options.values('e'))[..] {
+            [] => options.operands.first()?,
+            [only] => only,
+            _ => return None,
+        };
+        (!options.has('v')).then(|| Self { pattern: pattern.to_owned(), ignores_case: options.has('i') })
+    }
+}
+
+fn significant<'a>(args: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
+    args.filter(|arg| !["--color", "--color=auto", "--color=never", "--line-buffered"].contains(arg)).collect()
+}
+
 pub(super) fn grep(context: &mut Context<'_>, args: &[&str]) -> Outcome {
-    let without_effect = ["--color", "--color=auto", "--color=never", "--line-buffered"];
-    let args: Vec<&str> = args.iter().copied().filter(|arg| !without_effect.contains(arg)).collect();
+    let args = significant(args.iter().copied());
     let mut options = context.options(&args, OPTIONS)?;
     let regexp = compile(context, &mut options)?;
     let around = options.number('C')?;

@@ -4,12 +4,13 @@ use super::MissedRelease;
 use crate::docker::compose::convert::NAMESPACE;
 use crate::engine::Time;
 use crate::predicate::Condition;
-use crate::session::shell::verb::{LabCommand, parse_command};
+use crate::session::effect::Effect;
 use crate::session::undisturbed::{Disruption, WaitEnd};
 use crate::session::{CompletedCommand, TerminalId};
 use crate::swarm::object::Service;
 use regex::{Regex, RegexBuilder};
 use std::collections::{BTreeMap, VecDeque};
+use std::slice::from_ref;
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::scenario::run) struct ReleaseCommands {
@@ -28,7 +29,7 @@ pub(in crate::scenario::run) struct Request {
     pub(super) terminal: TerminalId,
     /// Such as `service update`.
     pub(in crate::scenario::run) name: &'static str,
-    words: Vec<String>,
+    operands: Vec<String>,
     has_failed: bool,
 }
 
@@ -36,6 +37,7 @@ pub(in crate::scenario::run) struct Request {
 struct Wait {
     started: Time,
     words: Vec<String>,
+    condition: String,
     end: WaitEnd,
 }
 
@@ -49,66 +51,63 @@ pub(super) struct ShellTest {
 
 impl ReleaseCommands {
     /// `now` is when the command ended.
-    pub(in crate::scenario::run) fn add_docker(&mut self, name: &'static str, command: &CompletedCommand, now: Time) {
-        if command.changed && matches!(name, "service update" | "service rollback" | "stack deploy" | "lab-api") {
-            self.requests.push(Request {
-                at: command.started(),
-                terminal: command.terminal,
-                name,
+    pub(in crate::scenario::run) fn add(&mut self, command: &CompletedCommand, now: Time) {
+        match &command.effect {
+            // A workload creates and removes thousands of services.
+            Effect::CreateService | Effect::RemoveServices => return,
+            Effect::UpdateService { service, .. } => self.add_request("service update", from_ref(service), command),
+            Effect::RollBack(service) => self.add_request("service rollback", from_ref(service), command),
+            Effect::DeployStack(stack) => self.add_request("stack deploy", from_ref(stack), command),
+            Effect::ApiCall(arguments) => self.add_request("lab-api", arguments, command),
+            Effect::WaitUntil(condition) => self.waits.push(Wait {
+                started: command.started(),
                 words: command.words.clone(),
-                has_failed: command.status != 0,
-            });
-        }
-        // A workload creates and removes thousands of services.
-        if matches!(name, "service create" | "service rm") {
-            return;
+                condition: condition.clone(),
+                end: WaitEnd { at: now, has_held: command.status == 0 },
+            }),
+            Effect::Find { patterns, ignores_case } if command.status == 0 => {
+                let patterns = patterns.iter().filter_map(|pattern| status_pattern(pattern, *ignores_case));
+                self.tests.extend(patterns.map(|pattern| ShellTest { at: now, terminal: command.terminal, pattern }));
+            }
+            _ => {}
         }
         if command.changed || command.status == 0 {
             self.disruptions.extend(Disruption::of_command(command).map(|it| (command.started(), it)));
         }
-        if !self.requests.is_empty() {
-            self.outputs
-                .entry(command.terminal)
-                .or_default()
-                .insert((command.words.clone(), command.text.clone()), now);
+        if command.program() == "docker" && !self.requests.is_empty() {
+            let outputs = self.outputs.entry(command.terminal).or_default();
+            outputs.insert((command.words.clone(), command.text.clone()), now);
         }
     }
 
-    /// `now` is when the command ended.
-    pub(in crate::scenario::run) fn add_other(&mut self, command: &CompletedCommand, now: Time) {
-        match command.program() {
-            "wait" if command.words.get(1).is_some_and(|word| word == "until") => {
-                let end = WaitEnd { at: now, has_held: command.status == 0 };
-                self.waits.push(Wait { started: command.started(), words: command.words.clone(), end });
-            }
-            "grep" | "test" | "[" if command.status == 0 => {
-                let pattern = status_pattern(&command.words);
-                self.tests.extend(pattern.map(|pattern| ShellTest { at: now, terminal: command.terminal, pattern }));
-            }
-            _ => {}
+    fn add_request(&mut self, name: &'static str, operands: &[String], command: &CompletedCommand) {
+        if command.changed {
+            self.requests.push(Request {
+                at: command.started(),
+                terminal: command.terminal,
+                name,
+                operands: operands.to_vec(),
+                has_failed: command.status != 0,
+            });
         }
     }
 
     /// The command that made a release: the last that names its service or its stack, or else the last of all.
     pub(super) fn request_of(&self, release: &MissedRelease) -> Option<&Request> {
         let mut earlier = self.requests.iter().filter(|request| request.at <= release.at);
-        let named = earlier.clone().filter(|request| names(&request.words, &release.service));
+        let named = earlier.clone().filter(|request| names(&request.operands, &release.service));
         named.max_by_key(|request| request.at).or_else(|| earlier.next_back())
     }
 
     /// Whether the client that made a release has itself failed.
     pub(super) fn has_client_failed(&self, release: &MissedRelease) -> bool {
-        self.request_of(release).is_some_and(|request| request.has_failed && names(&request.words, &release.service))
+        self.request_of(release).is_some_and(|request| request.has_failed && names(&request.operands, &release.service))
     }
 
     /// The conditions of the successful waits since a time, and when they held.
     pub(super) fn awaited_since(&self, since: Time) -> impl Iterator<Item = (Time, Condition)> {
-        self.waits.iter().filter(move |wait| wait.end.has_held && wait.end.at >= since).filter_map(|wait| {
-            let Ok(LabCommand::WaitUntil { condition, .. }) = parse_command(&wait.words.join(" ")) else {
-                return None;
-            };
-            Some((wait.end.at, Condition::parse(&condition).ok()?))
-        })
+        let awaited = self.waits.iter().filter(move |wait| wait.end.has_held && wait.end.at >= since);
+        awaited.filter_map(|wait| Some((wait.end.at, Condition::parse(&wait.condition).ok()?)))
     }
 
     /// How the waits ended, by their words and in the order of their starts.
@@ -153,17 +152,11 @@ fn mentions(line: &str, service: &Service) -> bool {
     line.split(|c: char| !c.is_alphanumeric() && !"_-".contains(c)).any(|word| word == &**service.name())
 }
 
-/// The argument of a shell's test that asks for a status which only a failed release has.
-fn status_pattern(words: &[String]) -> Option<Regex> {
-    if words.iter().any(|word| ["!", "!="].contains(&word.as_str())) || has_flag(words, 'v') {
+/// The pattern, if it asks for a status which only a failed release has. One with alternatives may match a success too.
+fn status_pattern(pattern: &str, ignores_case: bool) -> Option<Regex> {
+    let is_failure = ["paused", "rollback"].iter().any(|key| pattern.to_lowercase().contains(key));
+    if !is_failure || pattern.contains(['|', '\n']) {
         return None;
     }
-    // The last operand of `test` is the pattern. One with alternatives may match a success too.
-    let mut patterns = words.iter().rev().filter(|word| !word.contains('|'));
-    let pattern = patterns.find(|word| ["paused", "rollback"].iter().any(|key| word.to_lowercase().contains(key)))?;
-    RegexBuilder::new(pattern).case_insensitive(has_flag(words, 'i')).build().ok()
-}
-
-fn has_flag(words: &[String], letter: char) -> bool {
-    words.iter().any(|word| word.starts_with('-') && !word.starts_with("--") && word.contains(letter))
+    RegexBuilder::new(pattern).case_insensitive(ignores_case).build().ok()
 }
