@@ -47,7 +47,7 @@ pub(crate) use prepared::{PreparedCommand, ServiceTemplate, ServiceValues};
 pub use script::{DETACH_KEYS, TERMINAL};
 
 use crate::i18n::Text;
-use crate::swarm::api::{Answer, ExecResult, Request, Response, ShellState, call, json, template};
+use crate::swarm::api::{Answer, ExecResult, Request, Response, ShellState, json, template};
 use invocation::{Invocation, Resolved};
 use progress::{Event, NextAction, ProgressPoller};
 use script::{CommandInput, Context, Finish, OnInterrupt, Output, PendingInput, RecordedInput, Stop, Wait};
@@ -120,7 +120,7 @@ pub enum Action {
     /// Send a call to the daemon. The response repeats the ID in `request`.
     Call {
         request: u64,
-        call: call::ApiCall,
+        call: Request,
     },
     /// Deliver [`Input::Timer`] after this many nanoseconds.
     Timer {
@@ -302,9 +302,7 @@ impl Client {
             }
             // Ctrl-C interrupts the command in a container's shell; the shell then prompts again.
             (
-                State::Script {
-                    wanted: Some(PendingInput::Request(call::ApiCall::Engine(Request::ContainerExec(request)))),
-                },
+                State::Script { wanted: Some(PendingInput::Request(Request::ContainerExec(request))) },
                 Input::Interrupt,
             ) if request.shell.is_some() => {
                 let shell = request.shell.clone().map(ShellState::interrupted);
@@ -371,21 +369,6 @@ impl Client {
             }
             (State::Progress(progress), Input::Timer) if !progress.poller.awaits_response() => {
                 self.progress(Event::Timer, now)
-            }
-            _ => Vec::new(),
-        }
-    }
-
-    /// Handles a private reply to a request. An unexpected one is ignored.
-    pub fn handle_reply(&mut self, request: u64, reply: Arc<call::Reply>, now: i64) -> Vec<Action> {
-        match &mut self.state {
-            State::Http(exchange) => {
-                let step = exchange.handle_reply(request, &reply);
-                self.respond(step)
-            }
-            State::Script { wanted: Some(PendingInput::Request(_)) } if request == self.pending_request => {
-                self.history.push(RecordedInput { at: now, input: CommandInput::Reply(reply) });
-                self.run()
             }
             _ => Vec::new(),
         }
@@ -539,7 +522,7 @@ impl Client {
         actions
     }
 
-    fn request(&mut self, call: call::ApiCall) -> Action {
+    fn request(&mut self, call: Request) -> Action {
         self.requests += 1;
         self.pending_request = self.requests;
         Action::Call { request: self.requests, call }

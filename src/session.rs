@@ -23,10 +23,10 @@ mod typing;
 mod verbs;
 
 pub use command_log::CompletedCommand;
-pub(crate) use command_log::{changes, effect};
 pub(crate) use command_log::command_pattern::CommandPattern;
 pub(crate) use command_log::command_trace::StepCommands;
 pub(crate) use command_log::failures::{FailedCommand, Unavailable};
+pub(crate) use command_log::{changes, effect};
 pub(crate) use files::file_error;
 pub(crate) use files::folder;
 #[cfg(feature = "native")]
@@ -72,7 +72,6 @@ use crate::docker::TERMINAL;
 use crate::engine::{Fingerprint, Replay, Time};
 use crate::i18n::Locale;
 use crate::net::HostId;
-use crate::swarm::api::call::Reply;
 use crate::swarm::world::event::ClientId;
 use crate::swarm::world::{ClientEvent, World, WorldConfig};
 use std::collections::BTreeMap;
@@ -475,22 +474,22 @@ impl Session {
 
     #[inline(never)]
     fn route_client_events(&mut self) {
-        for (event, reply) in self.world.take_client_events() {
-            self.route_client_event(event, reply);
+        for event in self.world.take_client_events() {
+            self.route_client_event(event);
         }
     }
 
-    fn route_client_event(&mut self, event: ClientEvent, reply: Option<Arc<Reply>>) {
+    fn route_client_event(&mut self, event: ClientEvent) {
         let client = match &event {
             ClientEvent::Answer { client, .. }
             | ClientEvent::Timer { client, .. }
             | ClientEvent::Heard { client, .. } => *client,
         };
         if let ClientEvent::Answer { number, answer, .. } = &event {
-            self.writes.answered(client, *number, answer, reply.as_deref());
+            self.writes.answered(client, *number, answer);
         }
         match self.clients.get(&client).copied() {
-            Some(terminal) => self.deliver(terminal, client, event, reply),
+            Some(terminal) => self.deliver(terminal, client, event),
             None => {
                 if !self.end_job(client.0) && !self.end_reboot(client) {
                     self.world.on_autoscaler_event(client, &event);

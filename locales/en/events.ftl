@@ -80,7 +80,6 @@ event_node_availability = Node { $name } availability set to { $availability }
 event_node_down = Node { $name } is Down
 event_node_unknown = Node { $name } status is Unknown
 event_node_ready = Node { $name } is Ready
-event_node_disconnected = Node { $name } is Disconnected
 event_node_removed = Node { $name } removed from the swarm
 event_service_created = Service { $name } created: { $spec }
 event_service_updated = Service { $name } updated: { $spec }

@@ -80,7 +80,6 @@ event_node_availability = Доступность узла { $name }: { $availabi
 event_node_down = Узел { $name }: Down
 event_node_unknown = Узел { $name }: Unknown
 event_node_ready = Узел { $name }: Ready
-event_node_disconnected = Узел { $name }: Disconnected
 event_node_removed = Узел { $name } удалён из кластера
 event_service_created = Создан сервис { $name }: { $spec }
 event_service_updated = Изменён сервис { $name }: { $spec }

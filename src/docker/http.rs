@@ -14,7 +14,6 @@ mod watch;
 pub use message::{ApiCall, BodyFormat, ResponseHead, ResponsePart};
 
 use super::{Action, Environment, Input};
-use crate::swarm::api::call::{self, Reply};
 use crate::swarm::api::distribution::{Credentials, Operation};
 use crate::swarm::api::query::{Query, StatsQuery};
 use crate::swarm::api::time::rfc3339_fixed;
@@ -51,12 +50,8 @@ fn log_format(tty: bool) -> BodyFormat {
     if tty { BodyFormat::Raw } else { BodyFormat::Multiplexed }
 }
 
-fn operation(operation: Operation) -> call::ApiCall {
-    call::ApiCall::Distribution(operation)
-}
-
-fn sample(query: StatsQuery) -> call::ApiCall {
-    call::ApiCall::Query(Query::Stats(query))
+fn sample(query: StatsQuery) -> Request {
+    Request::Query(Query::Stats(query))
 }
 
 fn error_response(error: &ApiError) -> Step {
@@ -123,7 +118,9 @@ impl Exchange {
             subscription: None,
         };
         let step = match credentials {
-            Some(credentials) => exchange.proceed(Phase::Credentials, operation(Operation::Present(credentials))),
+            Some(credentials) => {
+                exchange.proceed(Phase::Credentials, Request::Distribution(Operation::Present(credentials)))
+            }
             None => exchange.begin(),
         };
         (Some(exchange), step)
@@ -144,15 +141,14 @@ impl Exchange {
                 Request::Events(EventsRequest { since: None, until: Some(i64::MIN), ..events })
             }
             Endpoint::Engine(request) => return self.proceed(Phase::Main, request),
-            Endpoint::Create(call) => return self.proceed(Phase::Main, *call),
-            Endpoint::Operation(requested) => return self.proceed(Phase::Main, operation(requested)),
+            Endpoint::Operation(requested) => return self.proceed(Phase::Main, Request::Distribution(requested)),
             Endpoint::Stats(query, _) => return self.proceed(Phase::Main, sample(query)),
-            Endpoint::Query(query) => return self.proceed(Phase::Main, call::ApiCall::Query(query)),
+            Endpoint::Query(query) => return self.proceed(Phase::Main, Request::Query(query)),
         };
         self.proceed(Phase::Probe, probe)
     }
 
-    fn proceed(&mut self, phase: Phase, request: impl Into<call::ApiCall>) -> Step {
+    fn proceed(&mut self, phase: Phase, request: Request) -> Step {
         self.phase = phase;
         (ResponsePart::default(), Some(self.send(request)))
     }
@@ -162,9 +158,9 @@ impl Exchange {
         (ResponsePart { exit: next.is_none().then_some(0), ..part }, next.map(|next| self.send(next)))
     }
 
-    fn send(&mut self, call: impl Into<call::ApiCall>) -> Action {
+    fn send(&mut self, call: Request) -> Action {
         self.last_request += 1;
-        Action::Call { request: self.last_request, call: call.into() }
+        Action::Call { request: self.last_request, call }
     }
 
     pub(super) fn step(&mut self, input: Input, now: i64) -> Step {
@@ -177,6 +173,9 @@ impl Exchange {
             Input::Answer { request, answer } if request == self.last_request => match (answer, &mut self.phase) {
                 (Err(failure), _) => self.fail(failure),
                 (Ok(_), Phase::Credentials) => self.begin(),
+                (Ok(Response::Document(samples)), _) if matches!(self.endpoint, Endpoint::Stats(..)) => {
+                    self.send_stats(samples.as_array().map_or(&[], Vec::as_slice))
+                }
                 (Ok(response), Phase::Probe) => self.after_probe(&response),
                 (Ok(response), Phase::Main) => (self.respond(&response, clock), None),
                 (Ok(response), Phase::Streaming) => self.continue_stream(&response, clock),
@@ -187,23 +186,6 @@ impl Exchange {
             },
             _ => Step::default(),
         }
-    }
-
-    pub(super) fn handle_reply(&mut self, request: u64, reply: &Reply) -> Step {
-        if request != self.last_request {
-            return Step::default();
-        }
-        let document = match (&self.endpoint, reply) {
-            (Endpoint::Stats(..), Reply::Document(Value::Array(samples))) => return self.send_stats(samples),
-            (Endpoint::Query(query), Reply::Document(document)) => {
-                let mut document = document.clone();
-                version::adjust_document(query, &mut document, &self.target);
-                document
-            }
-            (_, Reply::ImagesPruned(report)) => json!(report),
-            _ => return error_response(&unexpected_response()),
-        };
-        (ResponsePart::begin(200, BodyFormat::Json).with(0, self.json_lines(vec![document])).end(0), None)
     }
 
     fn fail(&self, failure: Failure) -> Step {
@@ -303,8 +285,11 @@ impl Exchange {
             (Endpoint::Engine(_), _) if self.target.path.ends_with("/resize") => (200, Vec::new()),
             (Endpoint::Engine(request), _) => encode::response(request, response, clock),
             (Endpoint::Operation(operation), Response::Executed(output)) => encode::operation(operation, output),
-            (Endpoint::Create(call), _) => {
-                encode::response(&Request::ContainerCreate(Box::new(call.config.clone())), response, clock)
+            (Endpoint::Operation(_), Response::ImagesPruned(report)) => (200, vec![json!(**report)]),
+            (Endpoint::Query(query), Response::Document(document)) => {
+                let mut document = Value::clone(document);
+                version::adjust_document(query, &mut document, &self.target);
+                (200, vec![document])
             }
             _ => return error_response(&unexpected_response()).0,
         };

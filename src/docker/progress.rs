@@ -11,7 +11,6 @@ mod stack;
 mod updater;
 
 use super::script::{Wait, request_error};
-use crate::swarm::api::call::ApiCall;
 use crate::swarm::api::{Answer, Filters, Node, Request, Response, Service, Task};
 use rotation::Rotation;
 pub use rotation::trust_root;
@@ -111,9 +110,7 @@ impl ProgressPoller {
                 }
                 NextAction::Request(self.request())
             }
-            Event::Answer(Err(failure)) => {
-                NextAction::Done(Err(request_error(&failure, &ApiCall::Engine(self.request())).text))
-            }
+            Event::Answer(Err(failure)) => NextAction::Done(Err(request_error(&failure, &self.request()).text)),
             Event::Answer(Ok(response)) => match &mut self.subject {
                 Subject::Service(progress) => progress.on_response(response, &mut self.screen, now),
                 Subject::Rotation(rotation) => rotation.on_response(response, &mut self.screen),

@@ -16,7 +16,6 @@ use super::flags::ParsedFlags;
 use super::invocation::Invocation;
 use super::table::Command;
 use crate::i18n::Text;
-use crate::swarm::api::call::{ApiCall, Reply};
 use crate::swarm::api::distribution::Operation;
 use crate::swarm::api::query::Query;
 use crate::swarm::api::{
@@ -50,8 +49,6 @@ pub struct RecordedInput {
 pub enum CommandInput {
     /// The daemon's response.
     Answer(Answer),
-    /// The daemon's private reply.
-    Reply(Arc<Reply>),
     /// The contents of a file, or the read error.
     File(Result<Arc<[u8]>, String>),
 }
@@ -60,7 +57,7 @@ pub enum CommandInput {
 #[derive(Clone, Debug)]
 pub enum PendingInput {
     /// The response to this request.
-    Request(ApiCall),
+    Request(Request),
     /// The contents of the file at this path.
     File(String),
 }
@@ -186,11 +183,11 @@ pub struct Context<'a> {
 #[derive(Clone, Debug)]
 pub enum OnInterrupt {
     /// Send the request and keep waiting for the response.
-    KeepWaiting(ApiCall),
+    KeepWaiting(Request),
     /// Send the request and exit.
-    Exit(ApiCall),
+    Exit(Request),
     /// Send the request, print the text and exit.
-    Print(ApiCall, String),
+    Print(Request, String),
 }
 
 impl<'a> Context<'a> {
@@ -244,7 +241,7 @@ impl<'a> Context<'a> {
     }
 
     /// Makes Ctrl-C send `call` and print `text` before terminating the client.
-    pub fn on_interrupt_print(&mut self, call: ApiCall, text: String) {
+    pub fn on_interrupt_print(&mut self, call: Request, text: String) {
         self.interrupt = Some(OnInterrupt::Print(call, text));
     }
 
@@ -296,7 +293,7 @@ impl<'a> Context<'a> {
     pub fn file(&mut self, path: &str) -> Result<Result<Arc<[u8]>, String>, Stop> {
         match self.next_input(|| PendingInput::File(path.to_owned()))? {
             CommandInput::File(content) => Ok(content.clone()),
-            CommandInput::Answer(_) | CommandInput::Reply(_) => {
+            CommandInput::Answer(_) => {
                 Err(Stop::Failed("swarmlab: internal error: expected a file, got an API response".into()))
             }
         }
@@ -304,56 +301,38 @@ impl<'a> Context<'a> {
 
     /// Sends a request to the daemon.
     pub fn request(&mut self, request: &Request) -> ApiResult<Response> {
-        self.call(|| request.clone().into())
+        self.request_with(|| request.clone())
+    }
+
+    /// Like [`Self::request`], but the request is not built again when its success is replayed.
+    pub(super) fn request_with(&mut self, request: impl Fn() -> Request) -> ApiResult<Response> {
+        let dial_error = self.dial_error;
+        match self.next_input(|| PendingInput::Request(request()))? {
+            CommandInput::Answer(Ok(response)) => Ok(Ok(response.clone())),
+            CommandInput::Answer(Err(Failure::NoAnswer(_))) if dial_error.is_some() => {
+                Ok(Err(RequestError { text: dial_error.unwrap_or_default().to_owned(), status: 0 }))
+            }
+            CommandInput::Answer(Err(failure)) => Ok(Err(request_error(failure, &request()))),
+            CommandInput::File(_) => {
+                Err(Stop::Failed("swarmlab: internal error: expected an API response, got a file".into()))
+            }
+        }
     }
 
     /// Sends a build or distribution request for an image or a plugin.
     pub fn distribute(&mut self, operation: Operation) -> ApiResult<Response> {
-        self.call(|| ApiCall::Distribution(operation.clone()))
+        self.request(&Request::Distribution(operation))
     }
 
     /// Asks the daemon for a JSON document.
     pub fn query(&mut self, query: Query) -> ApiResult<serde_json::Value> {
-        self.fetch(&ApiCall::Query(query), |reply| match reply {
-            Reply::Document(document) => Some(document.clone()),
+        self.expect(&Request::Query(query), |response| match response {
+            Response::Document(document) => Some(Arc::unwrap_or_clone(document)),
             _ => None,
         })
     }
 
-    /// Sends a call that has a private reply, and extracts the expected data.
-    pub(super) fn fetch<T>(&mut self, call: &ApiCall, extract: impl FnOnce(&Reply) -> Option<T>) -> ApiResult<T> {
-        match self.exchange(&|| call.clone())? {
-            Err(request_error) => Ok(Err(request_error)),
-            Ok(CommandInput::Reply(reply)) => extract(reply).map(Ok).ok_or_else(unexpected_response),
-            Ok(_) => Err(unexpected_response()),
-        }
-    }
-
-    /// Sends a call that has a released response.
-    pub(super) fn call(&mut self, call: impl Fn() -> ApiCall) -> ApiResult<Response> {
-        match self.exchange(&call)? {
-            Err(request_error) => Ok(Err(request_error)),
-            Ok(CommandInput::Answer(Ok(response))) => Ok(Ok(response.clone())),
-            Ok(_) => Err(unexpected_response()),
-        }
-    }
-
-    /// Sends a call and returns the input that answers it. The call is not built again when its success is replayed.
-    fn exchange(&mut self, call: &dyn Fn() -> ApiCall) -> ApiResult<&'a CommandInput> {
-        let dial_error = self.dial_error;
-        match self.next_input(|| PendingInput::Request(call()))? {
-            CommandInput::Answer(Err(Failure::NoAnswer(_))) if dial_error.is_some() => {
-                Ok(Err(RequestError { text: dial_error.unwrap_or_default().to_owned(), status: 0 }))
-            }
-            CommandInput::Answer(Err(failure)) => Ok(Err(request_error(failure, &call()))),
-            CommandInput::File(_) => {
-                Err(Stop::Failed("swarmlab: internal error: expected an API response, got a file".into()))
-            }
-            input => Ok(Ok(input)),
-        }
-    }
-
-    fn expect<T>(&mut self, request: &Request, extract: impl FnOnce(Response) -> Option<T>) -> ApiResult<T> {
+    pub(super) fn expect<T>(&mut self, request: &Request, extract: impl FnOnce(Response) -> Option<T>) -> ApiResult<T> {
         match self.request(request)? {
             Err(request_error) => Ok(Err(request_error)),
             Ok(response) => extract(response).map(Ok).ok_or_else(unexpected_response),

@@ -96,27 +96,22 @@ pub fn run_with_files(
     result
 }
 
-/// Responds to a client's call. `daemon` gets those that are a [`Request`], and the fixed cluster all others.
+/// Responds to a client's call. The fixed cluster answers queries and distribution, and `daemon` all others.
 pub fn serve(
     client: &mut Client,
     request: u64,
-    call: &call::ApiCall,
+    call: &Request,
     now: i64,
     daemon: impl FnOnce(&Request) -> Answer,
 ) -> Vec<Action> {
     let answer = match call {
-        call::ApiCall::Engine(body) => daemon(body),
-        call::ApiCall::Create(call) => daemon(&Request::ContainerCreate(Box::new(call.config.clone()))),
-        call::ApiCall::Query(query::Query::Container { id, .. }) => {
-            let answer = cluster(&Request::ContainerInspect(id.clone()));
-            if let Ok(Response::Container(container)) = &answer {
-                let document = call::Reply::Document(serde_json::json!(**container));
-                return client.handle_reply(request, Arc::new(document), now);
-            }
-            answer
-        }
-        call::ApiCall::Query(_) => api_error(404, "No such image"),
-        call::ApiCall::Distribution(_) | call::ApiCall::CancelInfo => Ok(Response::Done),
+        Request::Query(query::Query::Container { id, .. }) => match cluster(&Request::ContainerInspect(id.clone())) {
+            Ok(Response::Container(container)) => Ok(Response::Document(serde_json::json!(*container).into())),
+            other => other,
+        },
+        Request::Query(_) => api_error(404, "No such image"),
+        Request::Distribution(_) | Request::CancelInfo => Ok(Response::Done),
+        request => daemon(request),
     };
     client.handle(Input::Answer { request, answer }, now)
 }

@@ -231,7 +231,6 @@ pub(crate) fn describe(world: &World, record: &Record<TraceEvent>) -> Option<Des
                 NodeState::Down => t!(event_node_down, name),
                 NodeState::Unknown => t!(event_node_unknown, name),
                 NodeState::Ready => t!(event_node_ready, name),
-                NodeState::Disconnected => t!(event_node_disconnected, name),
             };
             (text, (!message.is_empty()).then(|| message.to_text()))
         }

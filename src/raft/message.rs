@@ -11,24 +11,24 @@ use super::{Entry, Index, MemberId, NONE, Payload, Snapshot, Term};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MessageKind {
     /// Entries to append. `index` and `log_term` name the entry before them; `commit` is the leader's.
-    Append,
+    Append = 0,
     /// Response to `Append`. `index` is the last matching index or, with `reject`, the rejected one; `reject_hint` and
     /// `log_term` then identify an entry where the logs may match.
-    AppendResponse,
+    AppendResponse = 1,
     /// A candidate's vote request. `index` and `log_term` identify its last entry.
-    Vote,
+    Vote = 2,
     /// Response to `Vote`: granted unless `reject` is set.
-    VoteResponse,
+    VoteResponse = 3,
     /// The leader is alive. `commit` is capped at what the receiver is known to hold.
-    Heartbeat,
+    Heartbeat = 4,
     /// Response to `Heartbeat`.
-    HeartbeatResponse,
+    HeartbeatResponse = 5,
     /// A snapshot, in place of entries that the leader no longer has.
-    Snapshot,
+    Snapshot = 6,
     /// Leadership transfer: the receiver must campaign immediately.
-    TimeoutNow,
+    TimeoutNow = 7,
     /// A follower hands a transfer request on to its leader; `from` is the member that should lead.
-    TransferLeader,
+    TransferLeader = 8,
 }
 
 /// A message from one member to another.

@@ -213,7 +213,17 @@ impl Session {
         let input = self.inputs.iter().rposition(is_from_terminal).unwrap_or(0);
         let (dir, started) = (self.terminals[id.0].dir.clone(), self.world.now());
         let effect = Effect::of(&words);
-        CompletedCommand { terminal: id, host, words, effect, input, dir, started, context, ..CompletedCommand::default() }
+        CompletedCommand {
+            terminal: id,
+            host,
+            words,
+            effect,
+            input,
+            dir,
+            started,
+            context,
+            ..CompletedCommand::default()
+        }
     }
 
     /// Whether an input line had no effect: all its commands have finished and failed, and no daemon made a change for

@@ -23,7 +23,6 @@ use crate::engine::{Duration, work};
 use crate::i18n::t;
 use crate::net::HostId;
 use crate::shell::{Effect, Environment, Exec, Pid, Stream, limits};
-use crate::swarm::api::call::Reply;
 use crate::swarm::api::time::rfc3339;
 use crate::swarm::world::ClientEvent;
 use crate::swarm::world::event::ClientId;
@@ -116,10 +115,10 @@ impl Session {
     }
 
     /// Passes a response or a timer to the terminal that owns the client.
-    pub(super) fn deliver(&mut self, id: TerminalId, client: ClientId, event: ClientEvent, reply: Option<Arc<Reply>>) {
+    pub(super) fn deliver(&mut self, id: TerminalId, client: ClientId, event: ClientEvent) {
         let terminal = &mut self.terminals[id.0];
         let Some(index) = terminal.sleepers.iter().position(|(sleeper, _)| *sleeper == client) else {
-            return terminal.client_events.push_back((event, reply));
+            return terminal.client_events.push_back(event);
         };
         terminal.shell.finish(terminal.sleepers.remove(index).1, 0);
         terminal.blocked = false;

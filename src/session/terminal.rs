@@ -18,7 +18,6 @@ use crate::predicate::Watcher;
 use crate::session::CompletedCommand;
 use crate::shell::syntax::List;
 use crate::shell::{Disposition, Effect, Environment, Flavor, Pid, Shell, Stream};
-use crate::swarm::api::call::Reply;
 use crate::swarm::requests;
 use crate::swarm::requests::client::JournalEntry;
 use crate::swarm::rules::Rules;
@@ -106,7 +105,7 @@ pub struct Terminal {
     pub(super) sleepers: Vec<(ClientId, Pid)>,
     /// The client ID of a running `watch`, which is stable across its iterations.
     pub(super) watch: Option<ClientId>,
-    pub(super) client_events: VecDeque<(ClientEvent, Option<Arc<Reply>>)>,
+    pub(super) client_events: VecDeque<ClientEvent>,
     /// When the shell's step limits were last reset.
     pub(super) limits_reset_at: Time,
     pub(super) rng_counter: u64,

@@ -33,17 +33,18 @@ const BACKOFF_MAX: Duration = Duration::from_secs(8);
 
 /// An agent timer. The number identifies its generation, so that stale timers are ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum AgentTimer {
     /// Open a session.
-    Connect(u32),
+    Connect(u32) = 0,
     /// The registration timed out.
-    RegisterTimeout(u32),
+    RegisterTimeout(u32) = 1,
     /// Send a heartbeat.
-    Heartbeat(u32),
+    Heartbeat(u32) = 2,
     /// A heartbeat timed out.
-    CallTimeout(u32),
+    CallTimeout(u32) = 3,
     /// Retry a task's step.
-    Task(TaskKey, u32),
+    Task(TaskKey, u32) = 4,
 }
 
 /// The agent's outputs.

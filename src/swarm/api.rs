@@ -8,11 +8,9 @@
 //!
 //! Source: moby `api/types`, version 1.55 (engine 29.7.2); cli.md §3.4, §5, control-plane.md §1.
 
-pub(crate) mod call;
 mod cluster;
 mod container;
 mod container_spec;
-pub(crate) mod create;
 pub(crate) mod distribution;
 mod file;
 mod filters;
@@ -54,6 +52,9 @@ pub use run::*;
 pub use service::*;
 pub use task::*;
 
+use distribution::usage::{DiskUsage, ImagePruneReport};
+use distribution::{Operation, PluginSummary};
+use query::Query;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -61,23 +62,24 @@ use std::sync::Arc;
 pub type Labels = BTreeMap<String, String>;
 
 /// A request to a host's daemon. Each variant is one endpoint.
-#[derive(Clone, Debug, PartialEq, Hash)]
+#[derive(Clone, Debug, PartialEq)]
+#[repr(u8)]
 pub enum Request {
     /// `GET /info`
-    Info,
+    Info = 0,
     /// `GET /version`
-    Version,
+    Version = 1,
     /// `POST /swarm/init`
-    SwarmInit(Box<SwarmInitRequest>),
+    SwarmInit(Box<SwarmInitRequest>) = 2,
     /// `POST /swarm/join`
-    SwarmJoin(SwarmJoinRequest),
+    SwarmJoin(SwarmJoinRequest) = 3,
     /// `POST /swarm/leave`
     SwarmLeave {
         /// Leave even if the swarm loses its quorum or its state.
         force: bool,
-    },
+    } = 4,
     /// `GET /swarm`
-    SwarmInspect,
+    SwarmInspect = 5,
     /// `POST /swarm/update`
     SwarmUpdate {
         /// The object version that the client read.
@@ -86,18 +88,18 @@ pub enum Request {
         spec: Box<ClusterSpec>,
         /// The tokens and keys to rotate.
         rotate: RotateFlags,
-    },
+    } = 6,
     /// `GET /swarm/unlockkey`
-    SwarmUnlockKey,
+    SwarmUnlockKey = 7,
     /// `POST /swarm/unlock`
     SwarmUnlock {
         /// The unlock key as typed.
         key: String,
-    },
+    } = 8,
     /// `GET /nodes`
-    NodeList(Filters),
+    NodeList(Filters) = 9,
     /// `GET /nodes/{id}`: by id, name or unique prefix of an id.
-    NodeInspect(String),
+    NodeInspect(String) = 10,
     /// `POST /nodes/{id}/update`
     NodeUpdate {
         /// The node's id.
@@ -106,35 +108,35 @@ pub enum Request {
         version: u64,
         /// The complete new spec.
         spec: NodeSpec,
-    },
+    } = 11,
     /// `DELETE /nodes/{id}`
     NodeRemove {
         /// Id, name or prefix, as typed.
         id: String,
         /// Remove the worker even if it is not down.
         force: bool,
-    },
+    } = 12,
     /// `GET /services`
     ServiceList {
         /// The list filters.
         filters: Filters,
         /// Include the running and desired task counts in [`Service::service_status`].
         status: bool,
-    },
+    } = 13,
     /// `GET /services/{id}`
     ServiceInspect {
         /// Id, name or unique prefix of an id.
         id: String,
         /// Fill unset fields with SwarmKit's defaults.
         insert_defaults: bool,
-    },
+    } = 14,
     /// `POST /services/create`
     ServiceCreate {
         /// The service spec.
         spec: Box<ServiceSpec>,
         /// Resolve the image's digest in the registry and pin it.
         query_registry: bool,
-    },
+    } = 15,
     /// `POST /services/{id}/update`
     ServiceUpdate {
         /// The service's id.
@@ -147,9 +149,9 @@ pub enum Request {
         rollback: bool,
         /// Resolve the image's digest in the registry and pin it.
         query_registry: bool,
-    },
+    } = 16,
     /// `DELETE /services/{id}`
-    ServiceRemove(String),
+    ServiceRemove(String) = 17,
     /// `GET /services/{id}/logs` or `GET /tasks/{id}/logs`
     ServiceLogs {
         /// The id of a service or task.
@@ -158,11 +160,11 @@ pub enum Request {
         task: bool,
         /// Selects the log lines.
         options: LogOptions,
-    },
+    } = 18,
     /// `GET /tasks`
-    TaskList(Filters),
+    TaskList(Filters) = 19,
     /// `GET /tasks/{id}`
-    TaskInspect(String),
+    TaskInspect(String) = 20,
     /// `GET /containers/json`
     ContainerList {
         /// Include containers that are not running.
@@ -171,9 +173,9 @@ pub enum Request {
         limit: Option<usize>,
         /// The list filters.
         filters: Filters,
-    },
+    } = 21,
     /// `GET /containers/{id}/json`
-    ContainerInspect(String),
+    ContainerInspect(String) = 22,
     /// `DELETE /containers/{id}`
     ContainerRemove {
         /// Id, name or unique prefix of an id.
@@ -182,7 +184,7 @@ pub enum Request {
         force: bool,
         /// Also remove its anonymous volumes.
         volumes: bool,
-    },
+    } = 23,
     /// `POST /containers/{id}/stop`
     ContainerStop {
         /// Id, name or unique prefix of an id.
@@ -191,7 +193,7 @@ pub enum Request {
         timeout: Option<i64>,
         /// Overrides the container's stop signal.
         signal: Option<String>,
-    },
+    } = 24,
     /// `POST /containers/{id}/restart`
     ContainerRestart {
         /// Id, name or unique prefix of an id.
@@ -200,47 +202,47 @@ pub enum Request {
         timeout: Option<i64>,
         /// Overrides the container's stop signal.
         signal: Option<String>,
-    },
+    } = 25,
     /// `POST /containers/{id}/start`
-    ContainerStart(String),
+    ContainerStart(String) = 26,
     /// `POST /containers/{id}/pause`
-    ContainerPause(String),
+    ContainerPause(String) = 27,
     /// `POST /containers/{id}/unpause`
-    ContainerUnpause(String),
+    ContainerUnpause(String) = 28,
     /// `POST /containers/{id}/rename`
     ContainerRename {
         /// Id, name or unique prefix of an id.
         id: String,
         /// The new name.
         name: String,
-    },
+    } = 29,
     /// `POST /containers/{id}/kill`
     ContainerKill {
         /// Id, name or unique prefix of an id.
         id: String,
         /// The signal's name or number; `KILL` when absent.
         signal: Option<String>,
-    },
+    } = 30,
     /// `GET /containers/{id}/logs`
     ContainerLogs {
         /// Id, name or unique prefix of an id.
         id: String,
         /// Selects the log lines.
         options: LogOptions,
-    },
+    } = 31,
     /// `GET /images/json`
-    ImageList,
+    ImageList = 32,
     /// `POST /images/create`
-    ImagePull(String),
+    ImagePull(String) = 33,
     /// `DELETE /images/{name}`
     ImageRemove {
         /// The image reference or id as typed.
         name: String,
         /// Remove the image even if containers use it.
         force: bool,
-    },
+    } = 34,
     /// `GET /networks`
-    NetworkList(Filters),
+    NetworkList(Filters) = 35,
     /// `GET /networks/{id}`
     NetworkInspect {
         /// Id, name or unique prefix of an id.
@@ -249,34 +251,34 @@ pub enum Request {
         scope: String,
         /// Include the services on the network.
         verbose: bool,
-    },
+    } = 36,
     /// `POST /networks/create`
-    NetworkCreate(Box<NetworkCreateRequest>),
+    NetworkCreate(Box<NetworkCreateRequest>) = 37,
     /// `DELETE /networks/{id}`
-    NetworkRemove(String),
+    NetworkRemove(String) = 38,
     /// `POST /networks/prune`
-    NetworkPrune(Filters),
+    NetworkPrune(Filters) = 39,
     /// `POST /secrets/create`, `POST /configs/create`
     FileCreate {
         /// Secret or config.
         kind: FileKind,
         /// The name, labels and data.
         spec: FileSpec,
-    },
+    } = 40,
     /// `GET /secrets`, `GET /configs`
     FileList {
         /// Secret or config.
         kind: FileKind,
         /// The list filters.
         filters: Filters,
-    },
+    } = 41,
     /// `GET /secrets/{id}`, `GET /configs/{id}`
     FileInspect {
         /// Secret or config.
         kind: FileKind,
         /// Id, name or unique prefix of an id.
         id: String,
-    },
+    } = 42,
     /// `POST /secrets/{id}/update`, `POST /configs/{id}/update`
     FileUpdate {
         /// Secret or config.
@@ -287,23 +289,23 @@ pub enum Request {
         version: u64,
         /// The complete new spec.
         spec: FileSpec,
-    },
+    } = 43,
     /// `DELETE /secrets/{id}`, `DELETE /configs/{id}`
     FileRemove {
         /// Secret or config.
         kind: FileKind,
         /// Id, name or unique prefix of an id.
         id: String,
-    },
+    } = 44,
     /// `POST /containers/create`
-    ContainerCreate(Box<ContainerCreate>),
+    ContainerCreate(Box<ContainerCreate>) = 45,
     /// `POST /containers/{id}/wait`
     ContainerWait {
         /// Id, name or unique prefix of an id.
         id: String,
         /// Wait until the container is removed, not only until it exits.
         removed: bool,
-    },
+    } = 46,
     /// `POST /containers/{id}/attach`: responds when the container has new output or has exited.
     ContainerAttach {
         /// Id, name or unique prefix of an id.
@@ -312,27 +314,27 @@ pub enum Request {
         seen: u64,
         /// Also start the container.
         start: bool,
-    },
+    } = 47,
     /// `GET /containers/{id}/top`
     ContainerTop {
         /// Id, name or unique prefix of an id.
         id: String,
         /// Options of `ps`.
         options: Vec<String>,
-    },
+    } = 48,
     /// `POST /containers/{id}/exec`
-    ContainerExec(Box<ExecRequest>),
+    ContainerExec(Box<ExecRequest>) = 49,
     /// `POST /containers/prune`
-    ContainerPrune(Filters),
+    ContainerPrune(Filters) = 50,
     /// `GET /images/{name}/json`
-    ImageInspect(String),
+    ImageInspect(String) = 51,
     /// `POST /networks/{id}/connect`
     NetworkConnect {
         /// The container.
         container: String,
         /// The network and the endpoint settings.
         endpoint: EndpointRequest,
-    },
+    } = 52,
     /// `POST /networks/{id}/disconnect`
     NetworkDisconnect {
         /// Id, name or unique prefix of an id.
@@ -341,28 +343,33 @@ pub enum Request {
         container: String,
         /// Disconnect even if the container no longer exists.
         force: bool,
-    },
+    } = 53,
     /// `POST /volumes/create`
-    VolumeCreate(VolumeCreate),
+    VolumeCreate(VolumeCreate) = 54,
     /// `GET /volumes`
-    VolumeList(Filters),
+    VolumeList(Filters) = 55,
     /// `GET /volumes/{name}`
-    VolumeInspect(String),
+    VolumeInspect(String) = 56,
     /// `DELETE /volumes/{name}`
     VolumeRemove {
         /// The volume's name.
         name: String,
         /// Ignore a missing volume.
         force: bool,
-    },
+    } = 57,
     /// `POST /volumes/prune`
-    VolumePrune(Filters),
+    VolumePrune(Filters) = 58,
     /// `GET /events`
-    Events(EventsRequest),
+    Events(EventsRequest) = 59,
     /// Reads the next chunk of a service log stream.
-    ServiceLogsNext(u64),
+    ServiceLogsNext(u64) = 60,
     /// Closes a service log stream.
-    ServiceLogsLeave(u64),
+    ServiceLogsLeave(u64) = 61,
+    Distribution(Operation) = 62,
+    /// Answered with a [`Response::Document`].
+    Query(Query) = 63,
+    /// The client has closed the connection of its pending `GET /info`. There is no response.
+    CancelInfo = 64,
 }
 
 /// The response to a successful [`Request`]. Payloads are shared, because clients keep their responses.
@@ -464,6 +471,11 @@ pub enum Response {
     File(Arc<File>),
     /// Response to `Version`.
     Version(Arc<Version>),
+    /// Docker's JSON document.
+    Document(Arc<serde_json::Value>),
+    DiskUsage(Arc<DiskUsage>),
+    ImagesPruned(Arc<ImagePruneReport>),
+    Plugins(Arc<Vec<PluginSummary>>),
 }
 
 impl Response {
@@ -481,12 +493,13 @@ impl Response {
                 | Response::Pruned(_)
                 | Response::ImagePulled { .. }
                 | Response::ImageRemoved(_)
+                | Response::ImagesPruned(_)
         )
     }
 }
 
 /// A daemon error, which the client prints after `Error response from daemon: `.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
 pub struct ApiError {
     /// The HTTP status.
@@ -511,8 +524,7 @@ impl ApiError {
 }
 
 /// The gRPC codes that Swarm uses. Error messages print a variant's name, which must stay gRPC's.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "fingerprints number the variants"))]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Code {
     Unknown,
     InvalidArgument,
@@ -521,11 +533,9 @@ pub enum Code {
     AlreadyExists,
     PermissionDenied,
     FailedPrecondition,
-    ResourceExhausted,
     Aborted,
     Unimplemented,
     Unavailable,
-    Unauthenticated,
 }
 
 impl Code {
@@ -533,7 +543,6 @@ impl Code {
     pub fn http_status(self) -> u16 {
         match self {
             Code::InvalidArgument | Code::FailedPrecondition => 400,
-            Code::Unauthenticated => 401,
             Code::PermissionDenied => 403,
             Code::NotFound => 404,
             Code::AlreadyExists => 409,
@@ -545,7 +554,7 @@ impl Code {
 }
 
 /// Why a request got no response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NoAnswer {
     /// The socket file is missing: dockerd was shut down cleanly.
     NoSocket,
@@ -559,7 +568,7 @@ pub enum NoAnswer {
 pub type Answer = Result<Response, Failure>;
 
 /// Why there is no [`Response`].
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Failure {
     /// The daemon returned an error.
     Api(ApiError),

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A component that can request a turn to write.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Writer {
     /// The initial writes of a new leader, before its loops start.
     Setup,
@@ -54,7 +54,7 @@ impl Writer {
 }
 
 /// The orchestrators, each with its own restart supervisor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OrchestratorKind {
     /// The replicated service orchestrator.
     Replicated,
@@ -66,33 +66,34 @@ pub enum OrchestratorKind {
 
 /// A timer of the leader's loops. Timers are never cancelled; a stale one has no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[repr(u8)]
 pub enum LeaderTimer {
     /// The scheduler's debounce.
-    Scheduler,
+    Scheduler = 0,
     /// Check the progress of a root CA rotation.
-    RootRotation,
+    RootRotation = 1,
     /// The reaper's batch.
-    Reaper,
+    Reaper = 2,
     /// The restart delay of this replacement task has elapsed.
-    RestartDelay(TaskKey),
+    RestartDelay(TaskKey) = 3,
     /// This replacement task has timed out waiting for its predecessor to stop.
-    RestartGiveUp(TaskKey),
+    RestartGiveUp(TaskKey) = 4,
     /// An update's delay or monitor period has elapsed. The number distinguishes updates of one service.
-    Update(ServiceKey, u32),
+    Update(ServiceKey, u32) = 5,
     /// The dispatcher's batch of status and node updates.
-    DispatcherFlush,
+    DispatcherFlush = 6,
     /// Check a node's heartbeat deadline.
-    Heartbeat(NodeKey),
+    Heartbeat(NodeKey) = 7,
     /// A node's assignments are due.
-    Assignments(NodeKey),
+    Assignments(NodeKey) = 8,
     /// A node has been down for a day.
-    Orphan(NodeKey),
+    Orphan(NodeKey) = 9,
     /// The role manager's ticker.
-    Roles,
+    Roles = 10,
     /// The health check of a prospective Raft member has timed out.
-    MemberCheck(u64),
+    MemberCheck(u64) = 11,
     /// The deadline for an agent to acknowledge a log subscription in this session.
-    LogStream(NodeKey, u64),
+    LogStream(NodeKey, u64) = 12,
 }
 
 /// The requests that a loop makes while handling an event.

@@ -15,37 +15,38 @@ pub const SWARM_PORT: u16 = 2377;
 
 /// The payload of a packet.
 #[derive(Clone, Debug)]
+#[repr(u8)]
 pub enum Body {
     /// A Raft message between managers.
-    Raft(Message<Arc<Proposal>>),
+    Raft(Message<Arc<Proposal>>) = 0,
     /// A message from an agent to the dispatcher, possibly forwarded by a follower.
     ToDispatcher {
         /// The agent, and the forwarding manager if any.
         route: Route,
         /// The message.
         message: ToDispatcher,
-    },
+    } = 1,
     /// A message from the dispatcher to an agent, possibly forwarded by a follower.
     ToAgent {
         /// The route to the agent.
         route: Route,
         /// The message.
         message: ToAgent,
-    },
+    } = 2,
     /// An API call that a follower forwards to the leader.
     Call {
         /// The follower's call ID.
         call: u64,
         /// The request.
         request: Arc<ControlRequest>,
-    },
+    } = 3,
     /// The leader's response to a forwarded call.
     CallDone {
         /// The follower's call ID.
         call: u64,
         /// The response.
         answer: Arc<Answer>,
-    },
+    } = 4,
     /// A request to join the swarm.
     Join {
         /// The joining host's call ID.
@@ -56,7 +57,7 @@ pub enum Body {
         request: Arc<JoinRequest>,
         /// The manager that forwarded the request, if any.
         via: Option<HostId>,
-    },
+    } = 5,
     /// A certificate renewal request.
     Renew {
         /// The node's request ID.
@@ -67,7 +68,7 @@ pub enum Body {
         shown: Certificate,
         /// The manager that forwarded the request, if any.
         via: Option<HostId>,
-    },
+    } = 6,
     /// The response to a renewal request.
     RenewDone {
         /// The node's request ID.
@@ -76,7 +77,7 @@ pub enum Body {
         host: HostId,
         /// The certificate, or the gRPC error message.
         result: Arc<RenewalResult>,
-    },
+    } = 7,
     /// A manager's request to join the Raft cluster.
     MemberJoin {
         /// The attempt number.
@@ -89,7 +90,7 @@ pub enum Body {
         id: Id,
         /// The manager that forwarded the request, if any.
         via: Option<HostId>,
-    },
+    } = 8,
     /// The response to a Raft join request.
     MemberJoined {
         /// The attempt number.
@@ -100,22 +101,22 @@ pub enum Body {
         result: Arc<Result<MemberGrant, String>>,
         /// The manager that forwards the response, if any.
         via: Option<HostId>,
-    },
+    } = 9,
     /// Checks that a manager is serving Raft.
     HealthCheck {
         /// The sender's check ID.
         number: u64,
-    },
+    } = 10,
     /// The response to a successful health check.
     Healthy {
         /// The check ID.
         number: u64,
-    },
+    } = 11,
     /// The response to a Raft message from a removed member.
     RemovedMember {
         /// The removed member.
         member: MemberId,
-    },
+    } = 12,
     /// The response to a swarm join request.
     JoinDone {
         /// The joining host's call ID.
@@ -126,21 +127,21 @@ pub enum Body {
         result: Arc<Result<JoinGrant, JoinError>>,
         /// The manager that forwards the response, if any.
         via: Option<HostId>,
-    },
+    } = 13,
     /// Starts or ends a follower's log subscription for a service or task.
     Logs {
         /// The follower's stream ID.
         stream: u64,
         /// The log request, or `None` to unsubscribe.
         request: Option<Arc<Request>>,
-    },
+    } = 14,
     /// Log data or an error for a subscription.
     LogsPart {
         /// The follower's stream ID.
         stream: u64,
         /// The data or error.
         part: Arc<Result<LogPart, Failure>>,
-    },
+    } = 15,
 }
 
 /// A request from a manager's daemon to the leader.

@@ -18,7 +18,6 @@ mod distribution;
 pub(crate) mod edits;
 mod engine;
 pub mod event;
-mod exchanges;
 pub mod fault;
 mod gossip;
 mod host;
@@ -59,6 +58,7 @@ use crate::i18n::Text;
 use crate::net::{Boot, HostId, Net};
 use crate::swarm::agent::AgentOutbox;
 use crate::swarm::api::Answer;
+use crate::swarm::api::Request;
 use crate::swarm::client::RequestId;
 use crate::swarm::component::{Ids, Outbox};
 use crate::swarm::daemon::EngineOutbox;
@@ -152,7 +152,6 @@ pub struct Env {
     edits: Arc<VecDeque<edits::Edit>>,
     /// Those of an earlier model while an attempt that was begun with it is replayed or resumed.
     pub(crate) rules: Rules,
-    exchanges: exchanges::Exchanges,
     /// See [`Env::assume`].
     pub(crate) assumptions: Arc<Vec<Text>>,
 }
@@ -288,10 +287,19 @@ impl Env {
 
     /// Sends a response to a client, after the API latency.
     pub fn answer(&mut self, client: ClientId, number: u64, response: Answer) {
-        // A request can fail before a daemon has served it.
-        self.exchanges.calls.remove(&RequestId { client, number });
         let after = self.settings.api_latency;
         self.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(response) });
+    }
+
+    /// Delivers a request to the daemon on `host` after a delay.
+    fn send_request(
+        &mut self,
+        RequestId { client, number }: RequestId,
+        host: HostId,
+        body: Arc<Request>,
+        after: Duration,
+    ) {
+        self.kernel.schedule_in(after, Event::Request { client, number, host, body });
     }
 
     fn reply(&mut self, to: RequestId, response: Answer) {
@@ -300,6 +308,15 @@ impl Env {
 }
 
 impl World {
+    /// Sends a client's request to the daemon on `host`.
+    pub fn request(&mut self, client: ClientId, number: u64, host: HostId, request: Request) {
+        self.env.send_request(RequestId { client, number }, host, request.into(), self.env.settings.api_latency);
+    }
+
+    pub fn take_client_events(&mut self) -> Vec<ClientEvent> {
+        std::mem::take(&mut self.env.told)
+    }
+
     /// Virtual time.
     pub fn now(&self) -> Time {
         self.env.kernel.now()

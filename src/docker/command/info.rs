@@ -9,7 +9,7 @@ use crate::docker::format::{bytes_size, human_duration};
 use crate::docker::json;
 use crate::docker::script::{Context, Finish, Stop};
 use crate::docker::template::Template;
-use crate::swarm::api::call::ApiCall;
+use crate::swarm::api::Request;
 use crate::swarm::api::{ExternalCa, Info, SwarmInfo, Version};
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -84,7 +84,7 @@ pub fn info(context: &mut Context) -> Result<Finish, Stop> {
 fn request_info(context: &mut Context, partial: impl FnOnce() -> String) -> Result<Arc<Info>, Stop> {
     let response = context.info();
     if matches!(response, Err(Stop::Pending)) {
-        context.on_interrupt_print(ApiCall::CancelInfo, partial());
+        context.on_interrupt_print(Request::CancelInfo, partial());
     }
     Ok(response??)
 }

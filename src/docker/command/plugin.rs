@@ -4,7 +4,8 @@ use super::distribution::{image_name, prompt, run_operation};
 use crate::docker::format::truncate_id;
 use crate::docker::rows::{self, Listing, row};
 use crate::docker::script::{Context, Finish, Stop};
-use crate::swarm::api::call::{ApiCall, Reply};
+use crate::swarm::api::Request;
+use crate::swarm::api::Response;
 use crate::swarm::api::distribution::Operation;
 
 const LISTING: Listing = Listing {
@@ -35,11 +36,11 @@ pub fn install(context: &mut Context) -> Result<Finish, Stop> {
 pub fn ls(context: &mut Context) -> Result<Finish, Stop> {
     let flags = context.flags;
     let mut rows = Vec::new();
-    let plugins = context.fetch(&ApiCall::Distribution(Operation::PluginList), |reply| match reply {
-        Reply::Plugins(plugins) => Some(plugins.clone()),
+    let plugins = context.expect(&Request::Distribution(Operation::PluginList), |response| match response {
+        Response::Plugins(plugins) => Some(plugins),
         _ => None,
     })??;
-    for plugin in plugins {
+    for plugin in plugins.iter() {
         let id = if flags.is_set("no-trunc") { &plugin.id } else { truncate_id(&plugin.id) };
         rows.push(row([
             ("ID", id.into()),

@@ -5,7 +5,7 @@
 use super::network::confirm;
 use crate::docker::format::{natural_cmp, total_size};
 use crate::docker::script::{Context, Finish, Stop};
-use crate::swarm::api::call::{ApiCall, Reply};
+use crate::swarm::api::Response;
 use crate::swarm::api::distribution::Operation;
 use crate::swarm::api::distribution::usage::ImageDeletion;
 use crate::swarm::api::{Filters, Pruned, Request};
@@ -49,10 +49,11 @@ fn remove_volumes(context: &mut Context, filters: Filters) -> Result<i64, Stop> 
 fn remove_images(context: &mut Context) -> Result<i64, Stop> {
     let mut filters = context.flags.filters();
     filters.add("dangling", if context.flags.is_set("all") { "false" } else { "true" });
-    let report = context.fetch(&ApiCall::Distribution(Operation::ImagePrune(filters.0)), |reply| match reply {
-        Reply::ImagesPruned(report) => Some(report.clone()),
-        _ => None,
-    })??;
+    let report =
+        context.expect(&Request::Distribution(Operation::ImagePrune(filters.0)), |response| match response {
+            Response::ImagesPruned(report) => Some(report),
+            _ => None,
+        })??;
     let line = |deletion: &ImageDeletion| match deletion {
         ImageDeletion::Untagged(name) => format!("untagged: {name}"),
         ImageDeletion::Deleted(id) => format!("deleted: {id}"),

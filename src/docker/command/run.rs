@@ -8,8 +8,7 @@ use super::{health, host_options, image, service_carried};
 use crate::docker::flags::ParsedFlags;
 use crate::docker::script::{Context, DETACH_KEYS, Finish, RequestError, Stop, TERMINAL};
 use crate::docker::{format, mount, port, value};
-use crate::swarm::api::call::ApiCall;
-use crate::swarm::api::create::{CreateCall, split_tmpfs};
+use crate::swarm::api::split_tmpfs;
 use crate::swarm::api::{
     AttachChunk, BadReference, ContainerCreate, ContainerInspect, ContainerSpec, EndpointRequest, ExecRequest,
     MountRequest, PortRequest, Reference, Request, Resources, Response, ShellState,
@@ -33,21 +32,24 @@ fn start_status(text: &str) -> i32 {
 }
 
 /// Creates a container, pulling its image as `--pull` specifies. Returns its ID.
-pub(super) fn create_container(context: &mut Context, call: &CreateCall) -> Result<Result<String, RequestError>, Stop> {
+pub(super) fn create_container(
+    context: &mut Context,
+    config: &ContainerCreate,
+) -> Result<Result<String, RequestError>, Stop> {
     let policy = context.flags.text("pull").unwrap_or("missing").to_owned();
     if !matches!(policy.as_str(), "always" | "missing" | "never") {
         let text = format!("invalid pull option: '{policy}': must be one of \"always\", \"missing\" or \"never\"");
         return Ok(Err(RequestError { text, status: 0 }));
     }
     let quiet = context.flags.is_set("quiet");
-    let tagged = format::with_default_tag(&call.config.spec.image);
+    let tagged = format::with_default_tag(&config.spec.image);
     if policy == "always"
         && let Err(error) = image::fetch(context, &tagged, quiet)?
     {
         return Ok(Err(error));
     }
-    let request = || ApiCall::from(call.clone());
-    let mut response = context.call(request)?;
+    let request = Request::ContainerCreate(Box::new(config.clone()));
+    let mut response = context.request(&request)?;
     if let Err(error) = &response
         && error.is_not_found()
         && error.text.contains("No such image")
@@ -59,7 +61,7 @@ pub(super) fn create_container(context: &mut Context, call: &CreateCall) -> Resu
         if let Err(error) = image::fetch(context, &tagged, quiet)? {
             return Ok(Err(error));
         }
-        response = context.call(request)?;
+        response = context.request(&request)?;
     }
     match response {
         Err(error) => Ok(Err(error)),
@@ -79,8 +81,7 @@ pub fn create(context: &mut Context) -> Result<Finish, Stop> {
         Ok(config) => config,
         Err(text) => return Err(run_error(context, &text, 125)),
     };
-    let call = with_tmpfs(config, context.flags);
-    let id = create_container(context, &call)??;
+    let id = create_container(context, &config)??;
     context.out(format!("{id}\n"));
     Ok(Finish::default())
 }
@@ -100,8 +101,8 @@ pub fn run(context: &mut Context) -> Result<Finish, Stop> {
         Ok(config) => config,
         Err(text) => return Err(run_error(context, &text, 125)),
     };
-    let (auto_remove, call) = (config.auto_remove, with_tmpfs(config, context.flags));
-    let id = match create_container(context, &call)? {
+    let auto_remove = config.auto_remove;
+    let id = match create_container(context, &config)? {
         Ok(id) => id,
         Err(error) => return Err(run_error(context, &error.text, 125)),
     };
@@ -293,7 +294,7 @@ fn container_config(context: &mut Context, attached: bool) -> Result<Result<Cont
         Err(text) => return Ok(Err(text)),
     };
     let endpoints = endpoints(flags);
-    Ok(Ok(ContainerCreate {
+    let config = ContainerCreate {
         name: text("name"),
         spec,
         limits: Resources {
@@ -332,7 +333,9 @@ fn container_config(context: &mut Context, attached: bool) -> Result<Result<Cont
         privileged: flags.is_set("privileged"),
         read_only: flags.is_set("read-only"),
         host,
-    }))
+        tmpfs_options: Default::default(),
+    };
+    Ok(Ok(config.with_tmpfs(flags.all("tmpfs").map(split_tmpfs))))
 }
 
 /// Parses `-p [ADDRESS:][PUBLISHED:]TARGET[/PROTOCOL]`.
@@ -368,10 +371,6 @@ fn resolve_host_path(path: &str, directory: &str) -> String {
         Some(rest) if rest.starts_with('/') => format!("{directory}{rest}"),
         _ => path.to_owned(),
     }
-}
-
-fn with_tmpfs(config: ContainerCreate, flags: &ParsedFlags) -> CreateCall {
-    CreateCall::new(config, flags.all("tmpfs").map(split_tmpfs))
 }
 
 /// Parses `-v [SOURCE:]TARGET[:ro]`.

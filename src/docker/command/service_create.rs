@@ -27,7 +27,7 @@ pub fn create(context: &mut Context) -> Result<Finish, Stop> {
     super::distribution::forward_credentials(context)?;
     let query_registry = !context.flags.is_set("no-resolve-image");
     let request = || Request::ServiceCreate { spec: Box::new(ServiceSpec::clone(&spec)), query_registry };
-    let (id, warnings) = match context.call(|| request().into())?? {
+    let (id, warnings) = match context.request_with(request)?? {
         Response::ServiceCreated { id, warnings } => (id, warnings),
         _ => return Err(Stop::Failed("swarmlab: unexpected response type from the daemon".into())),
     };

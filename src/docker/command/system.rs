@@ -8,7 +8,8 @@ use crate::docker::invocation::unmodelled;
 use crate::docker::rows::{self, Listing, Row, row};
 use crate::docker::script::{Context, Finish, Stop};
 use crate::swarm::api::Filters;
-use crate::swarm::api::call::{ApiCall, Reply};
+use crate::swarm::api::Request;
+use crate::swarm::api::Response;
 use crate::swarm::api::distribution::Operation;
 use crate::swarm::api::distribution::usage::{Usage, VolumeUsage};
 
@@ -61,8 +62,8 @@ const EMPTY_BUILD_CACHE: &str =
 
 /// Shows the disk usage of images, containers and volumes.
 pub fn df(context: &mut Context) -> Result<Finish, Stop> {
-    let usage = context.fetch(&ApiCall::Distribution(Operation::DiskUsage), |reply| match reply {
-        Reply::DiskUsage(usage) => Some(usage.clone()),
+    let usage = context.expect(&Request::Distribution(Operation::DiskUsage), |response| match response {
+        Response::DiskUsage(usage) => Some(usage),
         _ => None,
     })??;
     if context.flags.is_set("verbose") {

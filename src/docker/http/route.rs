@@ -6,7 +6,6 @@ use super::version::USAGE_TYPES;
 use super::watch::Goal;
 use super::{invalid, not_modelled};
 use crate::docker::command::distribution::image_name;
-use crate::swarm::api::create::CreateCall;
 use crate::swarm::api::distribution::{Credentials, Operation};
 use crate::swarm::api::query::{Query, StatsQuery};
 use crate::swarm::api::{ApiError, EventsRequest, ExecRequest, FileKind, Request, RotateFlags};
@@ -16,7 +15,6 @@ use serde_json::Value;
 #[derive(Clone, Debug)]
 pub(super) enum Endpoint {
     Engine(Request),
-    Create(Box<CreateCall>),
     Operation(Operation),
     Query(Query),
     Watch(String, Goal),
@@ -109,7 +107,8 @@ pub(super) fn route(
 
         ("POST", ["containers", "create"]) => {
             let json = parse_body(body)?;
-            Endpoint::Create(decode::container::create(Field::root(&json), query.text("name"), query.api_version)?)
+            let config = decode::container::create(Field::root(&json), query.text("name"), query.api_version)?;
+            Endpoint::Engine(Request::ContainerCreate(config))
         }
         ("POST", ["containers", _, "attach"]) => Endpoint::Watch(id, Goal::Output),
         ("POST", ["containers", _, "wait"]) => match query.text("condition") {

@@ -3,11 +3,10 @@
 //! Source for the connection error messages: cli.md §3.1, §3.4.
 
 use super::RequestError;
-use crate::swarm::api::call::ApiCall;
 use crate::swarm::api::{Failure, NoAnswer, Request};
 
 /// Converts a failed call to the error that the Docker CLI prints.
-pub fn request_error(failure: &Failure, call: &ApiCall) -> RequestError {
+pub fn request_error(failure: &Failure, request: &Request) -> RequestError {
     match failure {
         Failure::Api(error) => {
             RequestError { text: format!("Error response from daemon: {}", error.message.trim()), status: error.status }
@@ -25,18 +24,12 @@ pub fn request_error(failure: &Failure, call: &ApiCall) -> RequestError {
             status: 0,
         },
         // Go's error for a connection closed during the response. Not verified against a recording.
-        Failure::NoAnswer(NoAnswer::Died) if matches!(call, ApiCall::Engine(Request::ServiceLogsNext(_))) => {
+        Failure::NoAnswer(NoAnswer::Died) if matches!(request, Request::ServiceLogsNext(_)) => {
             RequestError { text: "unexpected EOF".into(), status: 0 }
         }
         // Go's error for a connection closed before the response. Not verified against a recording.
         Failure::NoAnswer(NoAnswer::Died) => {
-            let (method, path) = match call {
-                ApiCall::Engine(request) => endpoint(request),
-                ApiCall::CancelInfo => endpoint(&Request::Info),
-                ApiCall::Create(call) => endpoint(&Request::ContainerCreate(Box::new(call.config.clone()))),
-                ApiCall::Distribution(operation) => ("Post", operation.path()),
-                ApiCall::Query(query) => ("Get", query.path()),
-            };
+            let (method, path) = endpoint(request);
             let text =
                 format!(r#"error during connect: {method} "http://%2Fvar%2Frun%2Fdocker.sock/v1.55{path}": EOF"#);
             RequestError { text, status: 0 }
@@ -47,7 +40,9 @@ pub fn request_error(failure: &Failure, call: &ApiCall) -> RequestError {
 /// Returns the HTTP method (capitalised as in Go's URL errors) and path of a request.
 fn endpoint(request: &Request) -> (&'static str, String) {
     match request {
-        Request::Info => ("Get", "/info".into()),
+        Request::Info | Request::CancelInfo => ("Get", "/info".into()),
+        Request::Distribution(operation) => ("Post", operation.path()),
+        Request::Query(query) => ("Get", query.path()),
         Request::Version => ("Get", "/version".into()),
         Request::SwarmInit(_) => ("Post", "/swarm/init".into()),
         Request::SwarmJoin(_) => ("Post", "/swarm/join".into()),

@@ -2,8 +2,8 @@
 
 use super::Incident;
 use crate::observe::{View, WorldView};
-use crate::session::{CompletedCommand, Session};
 use crate::session::effect::{ContainerChange, Effect, Membership, Power};
+use crate::session::{CompletedCommand, Session};
 use crate::swarm::object::Availability;
 use std::collections::BTreeSet;
 use std::slice::from_ref;
@@ -84,7 +84,8 @@ impl Names {
             let names = words.iter().filter_map(|word| word.split('.').next());
             names.filter_map(|name| resolve(objects, name)).map(Target::Service).collect()
         };
-        let nodes = |words: &[String]| words.iter().filter_map(|it| resolve(&self.nodes, it)).map(Target::Host).collect();
+        let nodes =
+            |words: &[String]| words.iter().filter_map(|it| resolve(&self.nodes, it)).map(Target::Host).collect();
         match &command.effect {
             Effect::Power(power, hosts) | Effect::Daemon(power, hosts) if *power != Power::Kill => {
                 self.hosts.iter().filter(|host| hosts.contains(host)).cloned().map(Target::Host).collect()
@@ -99,7 +100,9 @@ impl Names {
                 let has_services = |stack: &Target| self.services.iter().any(|(_, name)| stack.includes_service(name));
                 Vec::from_iter(Some(Target::Stack(name.clone())).filter(has_services))
             }
-            Effect::Containers(change, names) if *change != ContainerChange::Freeze => services(&self.containers, names),
+            Effect::Containers(change, names) if *change != ContainerChange::Freeze => {
+                services(&self.containers, names)
+            }
             Effect::UpdateNode { node, .. } => nodes(from_ref(node)),
             Effect::ChangeRoles(names) | Effect::RemoveNodes(names) => nodes(names),
             Effect::Membership(_) => vec![Target::Host(command.host.to_string())],
@@ -121,12 +124,19 @@ impl Names {
 }
 
 /// The commands since `start` that count for the damage.
-pub(super) fn counted_commands<'a>(start: &Session, session: &'a Session) -> impl Iterator<Item = &'a CompletedCommand> {
+pub(super) fn counted_commands<'a>(
+    start: &Session,
+    session: &'a Session,
+) -> impl Iterator<Item = &'a CompletedCommand> {
     let counts_all = session.world().env.rules.global_flags_count;
     let has_global_flag = |command: &CompletedCommand| {
         command.program() == "docker" && command.words.get(1).is_some_and(|word| word.starts_with('-'))
     };
-    session.done_since(start.done()).iter().map(|command| &**command).filter(move |it| counts_all || !has_global_flag(it))
+    session
+        .done_since(start.done())
+        .iter()
+        .map(|command| &**command)
+        .filter(move |it| counts_all || !has_global_flag(it))
 }
 
 /// The changes of a student that the solution does not make.

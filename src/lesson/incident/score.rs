@@ -4,12 +4,12 @@
 
 use super::Incident;
 use super::assess::{Recovery, Unmet, run_repair, running_tasks};
+use super::changes::counted_commands;
 use super::changes::{Changes, Target};
 use crate::engine::{Duration, Time};
 use crate::observe::{View, WorldView};
-use super::changes::counted_commands;
-use crate::session::effect::Effect;
 use crate::session::Directive;
+use crate::session::effect::Effect;
 use crate::session::{Input, Observed, Recording, Session, TerminalId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -323,7 +323,10 @@ impl Incident {
 /// The number of commands that have changed a service or a node since the start.
 fn updates(start: &Session, session: &Session) -> u32 {
     let is_update = |effect: &Effect| {
-        matches!(effect, Effect::UpdateService { .. } | Effect::Scale(_) | Effect::RollBack(_) | Effect::UpdateNode { .. })
+        matches!(
+            effect,
+            Effect::UpdateService { .. } | Effect::Scale(_) | Effect::RollBack(_) | Effect::UpdateNode { .. }
+        )
     };
     counted_commands(start, session).filter(|command| command.changed && is_update(&command.effect)).count() as u32
 }

@@ -9,8 +9,8 @@ use super::verdicts::VerdictLog;
 use super::{Observations, PlannedFaults, Run, RunOptions};
 use crate::engine::{Duration, Time};
 use crate::scenario::{ExpectationOutcome, Scenario, chaos};
-use crate::session::may_read_trace;
 use crate::session::Session;
+use crate::session::may_read_trace;
 use crate::session::rerun::Pinned;
 use crate::session::undisturbed::Undisturbed;
 use std::collections::BTreeMap;
@@ -39,7 +39,8 @@ impl<'a> Execution<'a> {
         let config = plan.config_with(options);
         let planned = plan.plan_faults(&config);
         let mut runner = Runner::new(plan, &config, &planned.faults);
-        let mut scripts = plan.steps.iter().map(|step| &*step.run).chain(plan.files.values().map(|file| file.content()));
+        let mut scripts =
+            plan.steps.iter().map(|step| &*step.run).chain(plan.files.values().map(|file| file.content()));
         let mut session = Session::with_trace(&config, options.trace || scripts.any(may_read_trace));
         runner.set_up(&mut session, plan);
         let end = Time::ZERO + plan.duration;

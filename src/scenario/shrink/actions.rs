@@ -1,12 +1,12 @@
 //! Splits the steps of a run into the commands that shrinking can remove, and ties each fault to its recovery.
 
 use crate::docker::CommandLine;
-use crate::session::effect::Effect;
 use crate::engine::Duration;
 use crate::net::LinkSpec;
 use crate::scenario::run::RunOptions;
 use crate::scenario::{Scenario, Step, chaos};
 use crate::session::POWER_PROGRAMS;
+use crate::session::effect::Effect;
 use crate::session::shell::verb::{
     ClockChange, DiskState, ImageChange, KillTarget, LinkChange, LinkSettings, LinkState, LoadCommand, LoadOptions,
     RegistryState, variables,

@@ -2,7 +2,6 @@
 
 use crate::engine::Time;
 use crate::session::Session;
-use crate::swarm::api::call::ApiCall;
 use crate::swarm::api::{Answer, Failure, NoAnswer, Request};
 use crate::swarm::object::Service;
 use crate::swarm::store::State;
@@ -61,7 +60,7 @@ impl Changes {
         &mut self,
         input: usize,
         request: (ClientId, u64),
-        call: &ApiCall,
+        call: &Request,
         world: &World,
     ) {
         let state = committed_state(world);
@@ -117,8 +116,7 @@ fn service<'a>(state: &'a State, name_or_id: &str) -> Option<&'a Arc<Service>> {
     state.services.values().find(|service| **service.name() == *name_or_id || service.id.text() == name_or_id)
 }
 
-fn object_of(call: &ApiCall, state: &State, world: &World) -> Option<Object> {
-    let ApiCall::Engine(request) = call else { return None };
+fn object_of(request: &Request, state: &State, world: &World) -> Option<Object> {
     Some(match request {
         Request::ServiceCreate { spec, .. } if !spec.name.is_empty() => Object::Service(spec.name.as_str().into()),
         Request::ServiceUpdate { id, .. } | Request::ServiceRemove(id) => {

@@ -13,7 +13,12 @@ pub(crate) enum Effect {
     #[default]
     Other,
     CreateService,
-    UpdateService { service: String, image: Option<String>, is_forced: bool, is_rollback: bool },
+    UpdateService {
+        service: String,
+        image: Option<String>,
+        is_forced: bool,
+        is_rollback: bool,
+    },
     RollBack(String),
     Scale(Vec<String>),
     DeployStack(String),
@@ -21,7 +26,11 @@ pub(crate) enum Effect {
     RemoveStacks,
     /// `docker lab-api`, with its arguments.
     ApiCall(Vec<String>),
-    UpdateNode { node: String, availability: Option<Availability>, changes_labels: bool },
+    UpdateNode {
+        node: String,
+        availability: Option<Availability>,
+        changes_labels: bool,
+    },
     /// A promotion or a demotion.
     ChangeRoles(Vec<String>),
     RemoveNodes(Vec<String>),
@@ -32,13 +41,18 @@ pub(crate) enum Effect {
     /// Starts or stops only the Docker daemons of hosts.
     Daemon(Power, Vec<String>),
     /// Changes a system service, the firewall or an interface of the command's own host.
-    Administer { is_stop: bool },
+    Administer {
+        is_stop: bool,
+    },
     SendRequests,
     /// Sets the policy, the queue order or the rebalancer.
     SetScheduling,
     WaitUntil(String),
     /// A `grep` or a `test` that succeeds only if it finds each of these patterns.
-    Find { patterns: Vec<String>, ignores_case: bool },
+    Find {
+        patterns: Vec<String>,
+        ignores_case: bool,
+    },
 }
 
 /// A `docker swarm` command that concerns its own host.
@@ -225,7 +239,8 @@ mod tests {
 
     #[test]
     fn a_word_alone_has_no_effect() {
-        for line in ["docker kill --help", "grep -v a", "grep --invert-match a", "grep -e a -e b", "test ! a = a", "policy"]
+        for line in
+            ["docker kill --help", "grep -v a", "grep --invert-match a", "grep -e a -e b", "test ! a = a", "policy"]
         {
             assert_eq!(effect(line), Effect::Other, "{line}");
         }

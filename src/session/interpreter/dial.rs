@@ -8,7 +8,7 @@ use crate::session::host::lookup::Destination;
 use crate::session::host::ssh::SSH_PORT;
 use crate::session::terminal::Process;
 use crate::session::{Session, TerminalId};
-use crate::swarm::api::call::ApiCall;
+use crate::swarm::api::Request;
 use crate::swarm::api::{Failure, NoAnswer};
 use crate::swarm::network::connection::ARP_TIMEOUT;
 use crate::swarm::world::DaemonState;
@@ -22,7 +22,7 @@ const SSH_TIMEOUT: Duration = Duration::from_secs(30);
 
 impl Session {
     /// Sends a request of a terminal's docker client, or fails it if the daemon cannot be reached.
-    pub(super) fn send_api_request(&mut self, id: TerminalId, client: ClientId, number: u64, call: ApiCall) {
+    pub(super) fn send_api_request(&mut self, id: TerminalId, client: ClientId, number: u64, call: Request) {
         let local = self.terminals[id.0].host;
         let address = match &self.terminals[id.0].process {
             Some(Process::Docker { machine, .. }) => machine.address.clone(),

@@ -59,7 +59,7 @@ impl Session {
     pub(super) fn advance_process(&mut self, id: TerminalId) -> Progress {
         let now = self.world.now();
         let terminal = &mut self.terminals[id.0];
-        let (event, reply) = terminal.client_events.pop_front().unzip();
+        let event = terminal.client_events.pop_front();
         let Some(process) = terminal.process.as_mut() else { return Progress::Blocked };
         match process {
             Process::Sleep { client } => match event {
@@ -130,14 +130,6 @@ impl Session {
             }
             Process::Docker { client, machine, .. } => {
                 let client = *client;
-                if let (Some(ClientEvent::Answer { number, .. }), Some(reply)) = (&event, reply.flatten()) {
-                    if let Some(running) = &mut terminal.running {
-                        running.changed |= reply.is_change();
-                    }
-                    let actions = machine.handle_reply(*number, reply, now.nanos());
-                    self.apply_actions(id, client, actions);
-                    return Progress::More;
-                }
                 let input = match event {
                     None => return Progress::Blocked,
                     Some(ClientEvent::Answer { number, answer, .. }) => {

@@ -7,7 +7,8 @@ use crate::net::HostId;
 use crate::session::effect::Effect;
 use crate::session::typing::read_only::{is_query_line, is_read_only_program};
 use crate::session::{
-    CompletedCommand, Input, Marker, Recording, Session, Terminal, TerminalId, is_read_only_line, lets_time_pass, may_read_trace,
+    CompletedCommand, Input, Marker, Recording, Session, Terminal, TerminalId, is_read_only_line, lets_time_pass,
+    may_read_trace,
 };
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -289,7 +290,9 @@ impl UserInputs {
     pub(crate) fn need_trace(&self) -> bool {
         self.inputs.iter().any(|input| match &input.input {
             Input::Typed { text, .. } => !input.is_query && may_read_trace(text),
-            Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. } => may_read_trace(&String::from_utf8_lossy(content)),
+            Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. } => {
+                may_read_trace(&String::from_utf8_lossy(content))
+            }
             _ => false,
         })
     }

@@ -6,7 +6,6 @@
 use crate::net::HostId;
 use crate::session::command_log::changes::Changes;
 use crate::session::{Session, TerminalId};
-use crate::swarm::api::call::{ApiCall, Reply};
 use crate::swarm::api::distribution::Operation;
 use crate::swarm::api::{Answer, Failure, NoAnswer, Request, Response};
 use crate::swarm::daemon::engine::Container;
@@ -60,18 +59,12 @@ impl Writes {
     }
 
     /// Settles a request.
-    pub(in crate::session) fn answered(
-        &mut self,
-        client: ClientId,
-        number: u64,
-        answer: &Answer,
-        reply: Option<&Reply>,
-    ) {
+    pub(in crate::session) fn answered(&mut self, client: ClientId, number: u64, answer: &Answer) {
         if let Some(input) = self.unanswered.remove(&(client, number)) {
             if let Some(changes) = &mut self.changes {
                 changes.answered((client, number), answer);
             }
-            if may_have_written(answer, reply) {
+            if may_have_written(answer) {
                 self.note(input);
             }
         }
@@ -122,7 +115,7 @@ impl Session {
         client: ClientId,
         number: u64,
         host: HostId,
-        call: ApiCall,
+        call: Request,
     ) {
         let input = self.terminals[id.0].inputs.front().map_or(0, |input| input.index);
         if is_mutating(&call) {
@@ -130,7 +123,7 @@ impl Session {
             if let Some(changes) = &mut self.writes.changes {
                 changes.add_request(input, (client, number), &call, &self.world);
             }
-        } else if let ApiCall::Engine(Request::ContainerExec(request)) = &call {
+        } else if let Request::ContainerExec(request) = &call {
             let engine = &self.world.host(host).engine;
             let by_name = engine.containers.values().find(|container| *container.name == *request.id);
             let by_id = || engine.containers.values().find(|container| container.id.text().starts_with(&request.id));
@@ -139,16 +132,14 @@ impl Session {
                 self.writes.execs.entry(client).or_insert_with(exec);
             }
         }
-        self.world.call(client, number, host, call);
+        self.world.request(client, number, host, call);
     }
 }
 
 /// Whether a mutating request with this answer may have had an effect.
-fn may_have_written(answer: &Answer, reply: Option<&Reply>) -> bool {
-    if let Some(Reply::ImagesPruned(report)) = reply {
-        return !report.images_deleted.is_empty();
-    }
+fn may_have_written(answer: &Answer) -> bool {
     match answer {
+        Ok(Response::ImagesPruned(report)) => !report.images_deleted.is_empty(),
         Ok(Response::Pruned(pruned)) => !pruned.names.is_empty(),
         Ok(Response::Deleted(names)) => !names.is_empty(),
         Ok(Response::ImagePulled { newer, .. }) => *newer,
@@ -159,11 +150,12 @@ fn may_have_written(answer: &Answer, reply: Option<&Reply>) -> bool {
     }
 }
 
-fn is_mutating(call: &ApiCall) -> bool {
-    match call {
-        ApiCall::Engine(request) => is_mutating_request(request),
-        ApiCall::Create(_) => true,
-        ApiCall::Distribution(operation) => !matches!(
+fn is_mutating(request: &Request) -> bool {
+    match request {
+        // A detached command goes on after its client has ended.
+        Request::ContainerExec(exec) => exec.detach,
+        Request::ContainerAttach { start, .. } => *start,
+        Request::Distribution(operation) => !matches!(
             operation,
             Operation::ForwardCredentials
                 | Operation::Present(_)
@@ -171,16 +163,9 @@ fn is_mutating(call: &ApiCall) -> bool {
                 | Operation::PluginList
                 | Operation::DiskUsage
         ),
-        ApiCall::Query(_) | ApiCall::CancelInfo => false,
-    }
-}
-
-fn is_mutating_request(request: &Request) -> bool {
-    match request {
-        // A detached command goes on after its client has ended.
-        Request::ContainerExec(exec) => exec.detach,
-        Request::ContainerAttach { start, .. } => *start,
-        Request::Info
+        Request::Query(_)
+        | Request::CancelInfo
+        | Request::Info
         | Request::Version
         | Request::Events(_)
         | Request::SwarmInspect

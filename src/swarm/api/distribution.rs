@@ -1,15 +1,14 @@
 //! The Engine API endpoints for building and distributing images and plugins.
 //!
 //! The response to an [`Operation`] is a `Response::Executed` with the daemon's progress output, unless it names a
-//! [`Reply`](super::call::Reply).
+//! [`Response`](super::Response) of their own.
 
 pub(crate) mod usage;
 
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// What an API client's `AuthConfig` amounts to. The model accepts any password, so it never sees one.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Credentials {
     Anonymous,
     /// Without a `registry`, they apply to that of the request's image.
@@ -18,7 +17,7 @@ pub enum Credentials {
     },
 }
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Operation {
     Build(Build),
     /// Source and target.
@@ -41,23 +40,22 @@ pub enum Operation {
     PluginInstall(String, String),
     /// Name, new state (`None` removes the plugin), and whether to force it.
     PluginChange(String, Option<bool>, bool),
-    /// Returns `Reply::Plugins`.
+    /// Returns `Response::Plugins`.
     PluginList,
-    /// The filters. Returns `Reply::ImagesPruned`.
+    /// The filters. Returns `Response::ImagesPruned`.
     ImagePrune(BTreeMap<String, Vec<String>>),
-    /// Returns `Reply::DiskUsage`.
+    /// Returns `Response::DiskUsage`.
     DiskUsage,
     /// A container, and its new limit in nanocores.
     UpdateCpus(String, i64),
 }
 
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Build {
     /// The absolute path of the build context on the daemon's host, or empty for none.
     pub context: String,
     pub dockerfile: String,
     /// The absolute path from which `dockerfile` was read, if any.
-    #[serde(default)]
     pub dockerfile_path: String,
     pub tags: Vec<String>,
     /// `NAME=VALUE` pairs.
@@ -66,7 +64,7 @@ pub struct Build {
 }
 
 /// The arguments of `docker cp`. The paths are absolute, but keep a final `/` or `/.`.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct FileCopy {
     pub container: String,
     pub source: String,
@@ -92,4 +90,11 @@ impl Operation {
             Self::DiskUsage => "/system/df".into(),
         }
     }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct PluginSummary {
+    pub id: String,
+    pub name: String,
+    pub enabled: bool,
 }

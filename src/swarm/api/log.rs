@@ -6,7 +6,7 @@ use super::Labels;
 use std::sync::Arc;
 
 /// Selects the lines of a log.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogOptions {
     /// Maximum number of most recent lines per task or container.
     pub tail: Option<u64>,
@@ -17,7 +17,7 @@ pub struct LogOptions {
 }
 
 /// One line of container output.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogLine {
     /// Timestamp in nanoseconds of virtual time.
     pub at: i64,

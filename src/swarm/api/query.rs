@@ -5,10 +5,9 @@
 
 use super::Filters;
 use super::time::EPOCH_UNIX_SECONDS;
-use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Query {
     Containers {
         all: bool,
@@ -31,7 +30,7 @@ pub enum Query {
 }
 
 /// Asks for a sample of containers' resource use. The daemon takes samples at whole seconds.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct StatsQuery {
     /// If empty, the running containers, or with `all` every one.
     pub names: Vec<String>,

@@ -6,7 +6,7 @@ use serde::Serialize;
 use std::sync::Arc;
 
 /// `POST /containers/create`
-#[derive(Clone, Debug, Default, PartialEq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct ContainerCreate {
     /// Container name. If empty, the engine generates one.
     pub name: String,
@@ -50,10 +50,32 @@ pub struct ContainerCreate {
     pub read_only: bool,
     /// Other host options.
     pub host: super::HostOptions,
+    /// The options of `HostConfig.Tmpfs` by target. A tmpfs without options has no entry.
+    pub tmpfs_options: Labels,
+}
+
+impl ContainerCreate {
+    /// Adds a tmpfs for each target and its comma-separated options.
+    pub(crate) fn with_tmpfs<'a>(mut self, tmpfs: impl IntoIterator<Item = (&'a str, &'a str)>) -> Self {
+        for (target, options) in tmpfs {
+            let read_only = options.split(',').rfind(|option| matches!(*option, "ro" | "rw")) == Some("ro");
+            let (kind, target) = ("tmpfs".to_owned(), target.to_owned());
+            if !options.is_empty() {
+                self.tmpfs_options.insert(target.clone(), options.to_owned());
+            }
+            self.mounts.push(MountRequest { kind, target, read_only, ..MountRequest::default() });
+        }
+        self
+    }
+}
+
+/// Splits the `TARGET[:OPTIONS]` of `--tmpfs`.
+pub(crate) fn split_tmpfs(text: &str) -> (&str, &str) {
+    text.split_once(':').unwrap_or((text, ""))
 }
 
 /// A port to publish.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PortRequest {
     /// The container port.
     pub target: u16,
@@ -66,7 +88,7 @@ pub struct PortRequest {
 }
 
 /// A requested network endpoint.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EndpointRequest {
     /// Network name or ID.
     pub network: String,
@@ -77,7 +99,7 @@ pub struct EndpointRequest {
 }
 
 /// A requested mount.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MountRequest {
     /// `bind`, `volume` or `tmpfs`.
     pub kind: String,
@@ -92,7 +114,7 @@ pub struct MountRequest {
 }
 
 /// Creates and starts an exec instance (`POST /containers/{id}/exec`).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ExecRequest {
     /// Container ID, name or unique ID prefix.
     pub id: String,
@@ -117,7 +139,7 @@ pub struct ExecRequest {
 }
 
 /// The state of an interactive shell between commands.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ShellState {
     /// Working directory.
     pub dir: String,
@@ -238,7 +260,7 @@ pub struct Volume {
 }
 
 /// `POST /volumes/create`
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VolumeCreate {
     /// Volume name. If empty, the engine generates 64 hex digits.
     pub name: String,
@@ -251,7 +273,7 @@ pub struct VolumeCreate {
 }
 
 /// `GET /events`
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EventsRequest {
     /// Start time, in virtual nanoseconds on the host's clock. If `None`, only new events are returned.
     pub since: Option<i64>,

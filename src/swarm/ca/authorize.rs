@@ -7,7 +7,7 @@ use crate::swarm::object::{Id, Role};
 use std::fmt;
 
 /// Why an RPC is denied.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Denied {
     /// The peer presented no certificate.
     NoCertificate,

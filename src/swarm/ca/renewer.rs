@@ -21,11 +21,12 @@ const BACKOFF_MAX: Duration = Duration::from_hours(1);
 
 /// A renewer timer. The number identifies its generation, so that stale timers are ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum RenewerTimer {
     /// Request a new certificate.
-    Wake(u32),
+    Wake(u32) = 0,
     /// A request timed out.
-    Timeout(u32),
+    Timeout(u32) = 1,
 }
 
 /// The renewer's outputs.

@@ -10,7 +10,7 @@ pub use crate::swarm::object::pki::IssuanceState;
 use crate::swarm::object::{Id, Role};
 
 /// The state of the leader's CA server.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Authority {
     /// The leader has not read the cluster object yet.
     Starting,

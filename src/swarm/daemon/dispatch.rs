@@ -1,7 +1,9 @@
 //! Routes each Engine API request to its handler.
 
 use super::Daemon;
-use crate::swarm::api::query::Query;
+use super::Output;
+use crate::i18n::t;
+use crate::swarm::api::query::{Query, StatsQuery};
 use crate::swarm::api::{Answer, ApiError, Request, Response, SwarmInitRequest, SwarmJoinRequest, Version};
 use crate::swarm::client::{ClientId, RequestId};
 use serde_json::Value;
@@ -13,6 +15,11 @@ pub(in crate::swarm) enum Handling<'r> {
     /// Unless the request failed, its response is an output of this step or a later one.
     Started(Result<(), ApiError>),
     Swarm(SwarmRequest<'r>),
+    /// The query waits for a later sample.
+    NextSample(&'r StatsQuery),
+    /// It needs the whole world, because a registry may run on another host.
+    Distribution,
+    CancelInfo,
 }
 
 /// A request that involves the swarm node.
@@ -71,6 +78,16 @@ impl Daemon<'_> {
                 api_version: "1.55".into(),
                 min_api_version: "1.40".into(),
             })))),
+            Request::Query(Query::Stats(query)) if query.wait > 0 => Handling::NextSample(query),
+            Request::Query(query) => {
+                if let Query::Stats(_) = query {
+                    self.outputs.push(Output::Assume(t!(load_stats_assumed)));
+                }
+                let document = self.query(query, request_id.client);
+                Completed(document.map(|document| Response::Document(document.into())).map_err(Into::into))
+            }
+            Request::Distribution(_) => Handling::Distribution,
+            Request::CancelInfo => Handling::CancelInfo,
             Request::Events(options) => {
                 self.read_events(request_id, options.clone());
                 Started(Ok(()))

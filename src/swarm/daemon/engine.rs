@@ -70,36 +70,34 @@ const KILL_TIME: Duration = Duration::from_millis(150);
 
 /// An engine timer. A number after a task or container is an operation or generation, used to ignore stale timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum EngineTimer {
     /// Recheck a task that is waiting for its node's network attachments.
-    Attached(TaskKey, u32),
+    Attached(TaskKey, u32) = 0,
     /// A task's image pull has succeeded or failed.
-    Pulled(TaskKey, u32),
+    Pulled(TaskKey, u32) = 1,
     /// Container created.
-    Prepared(TaskKey, u32),
+    Prepared(TaskKey, u32) = 2,
     /// Process started.
-    Started(ContainerId, u32),
+    Started(ContainerId, u32) = 3,
     /// Process ended.
-    Ended(ContainerId, u32),
+    Ended(ContainerId, u32) = 4,
     /// A container's health changes.
-    Health(ContainerId, u32),
+    Health(ContainerId, u32) = 5,
     /// A client's image pull has succeeded or failed.
-    ClientPulled(u32),
+    ClientPulled(u32) = 6,
     /// A restart policy's delay has elapsed.
-    Again(ContainerId, u32),
+    Again(ContainerId, u32) = 7,
     /// Remove an auto-remove container that has exited.
-    Gone(ContainerId),
+    Gone(ContainerId) = 8,
     /// A standalone container has been created.
-    Made(u32),
+    Made(u32) = 9,
     /// A container's next log line is due.
-    Writes(ContainerId),
+    Writes(ContainerId) = 10,
     /// Run the next step of a command in a container. Handled by the host, because a command can reach other hosts.
-    Exec(u32),
-    /// Never set.
-    #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "fingerprints number the variants"))]
-    ExecDone(u32),
+    Exec(u32) = 11,
     /// The `until` time of an event stream has been reached.
-    EventsOver,
+    EventsOver = 13,
 }
 
 /// An agent operation that awaits its outcome.
@@ -331,7 +329,7 @@ impl Engine {
             EngineTimer::Made(number) => self.finish_create(number, cx, out),
             EngineTimer::Writes(id) => self.on_output_timer(id, cx, out),
             // The host handles these, because they depend on state outside the engine.
-            EngineTimer::Exec(_) | EngineTimer::ExecDone(_) | EngineTimer::EventsOver => {}
+            EngineTimer::Exec(_) | EngineTimer::EventsOver => {}
         }
     }
 

@@ -92,7 +92,7 @@ impl ProbeBehaviour {
 }
 
 /// A container's health.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HealthStatus {
     /// No probe has succeeded yet, and not enough have failed.
     Starting,

@@ -7,7 +7,7 @@ use super::{Daemon, Output};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::swarm::api::ApiError;
-use crate::swarm::api::call::PluginSummary;
+use crate::swarm::api::distribution::PluginSummary;
 use crate::swarm::object::{Plugin, PluginKind};
 use std::sync::Arc;
 

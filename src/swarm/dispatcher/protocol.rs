@@ -8,6 +8,7 @@ use crate::swarm::object::{
     Attachment, ContainerAttachment, ContainerId, FileKey, Id, NetworkKey, NodeDescription, NodeKey, Role, StoredFile,
     Task, TaskKey, TaskState, TaskStatus,
 };
+use std::hash::{Hash, Hasher};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -80,6 +81,7 @@ pub enum ToDispatcher {
 
 /// A network attachment request for a standalone container.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum AttachmentRequest {
     /// Attach the container to a network.
     Attach {
@@ -89,14 +91,14 @@ pub enum AttachmentRequest {
         network: String,
         /// The specific address requested, if any.
         wanted: Option<Ipv4Addr>,
-    },
+    } = 0,
     /// Detach the container from one or all networks.
     Detach {
         /// The container.
         container: ContainerId,
         /// The network, or `None` for all.
         network: Option<NetworkKey>,
-    },
+    } = 1,
 }
 
 /// A message from the dispatcher to an agent.
@@ -225,19 +227,19 @@ pub struct CertificateUpdate {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum DispatcherError {
     /// `node not registered`
-    NotRegistered,
+    NotRegistered = 0,
     /// `session invalid`
-    SessionInvalid,
+    SessionInvalid = 1,
     /// The store has no such node.
-    UnknownNode,
+    UnknownNode = 2,
     /// `cannot update a task not assigned this node` (PermissionDenied)
-    OtherNodesTask,
+    OtherNodesTask = 3,
     /// `node %s exceeded rate limit count of registrations`
-    RateLimit,
+    RateLimit = 4,
     /// The manager has no leader to forward to.
-    NoLeader,
+    NoLeader = 5,
     /// The node's certificate is not authorised.
-    Denied,
+    Denied = 6,
 }
 
 /// An agent's status update for one task.
@@ -285,11 +287,12 @@ impl Report {
 
 /// Selects the tasks of a log subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum LogSelector {
     /// All tasks of a service.
-    Service(Id),
+    Service(Id) = 0,
     /// A single task.
-    Task(Id),
+    Task(Id) = 1,
 }
 
 impl LogSelector {
@@ -303,7 +306,7 @@ impl LogSelector {
 }
 
 /// A log subscription as sent to a node.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SubscriptionMessage {
     /// The subscription ID.
     pub id: u64,
@@ -313,11 +316,19 @@ pub struct SubscriptionMessage {
     pub options: LogOptions,
 }
 
+impl Hash for SubscriptionMessage {
+    /// The options are a type of the API, whose fields must not affect fingerprints.
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (self.id, &self.selector).hash(state);
+    }
+}
+
 /// A log subscription message for a node's agent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum SubscriptionChange {
     /// Start a subscription.
-    Subscribe(Arc<SubscriptionMessage>),
+    Subscribe(Arc<SubscriptionMessage>) = 0,
     /// End the subscription with this ID.
-    Close(u64),
+    Close(u64) = 1,
 }

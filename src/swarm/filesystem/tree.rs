@@ -66,7 +66,7 @@ impl Entry {
 }
 
 /// A file system operation. Paths are absolute.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
     /// Writes or appends to a file.
     Write {

@@ -19,9 +19,10 @@ pub enum SandboxEvent {
 
 /// A timer of a node's networks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum NetworkTimer {
     /// Remove the sandbox of a container that has exited.
-    Leave(ContainerId),
+    Leave(ContainerId) = 0,
     /// Remove the networks that a killed daemon left behind.
-    CleanUp,
+    CleanUp = 1,
 }

@@ -17,13 +17,14 @@ pub const LOOPBACK_V6: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 6);
 
 /// The source of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[repr(u8)]
 pub enum RequestSource {
     /// A machine outside the cluster, on the hosts' subnet.
-    Outside,
+    Outside = 0,
     /// A host's own network namespace.
-    Host(HostId),
+    Host(HostId) = 1,
     /// A container.
-    Container(Endpoint),
+    Container(Endpoint) = 2,
 }
 
 /// The outcome of a connection's first packet.

@@ -24,9 +24,9 @@ pub struct Endpoint {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Table {
     /// `overlay_peer_table`
-    Peer,
+    Peer = 0,
     /// `endpoint_table`
-    Endpoint,
+    Endpoint = 1,
 }
 
 /// The key of a record.

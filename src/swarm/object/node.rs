@@ -81,9 +81,9 @@ pub struct NodeSpec {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Role {
     /// Runs tasks.
-    Worker,
+    Worker = 0,
     /// Runs tasks and is a Raft member.
-    Manager,
+    Manager = 1,
 }
 
 impl Role {
@@ -97,7 +97,7 @@ impl Role {
 }
 
 /// Whether a node accepts tasks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Availability {
     /// The node accepts new tasks.
     Active,
@@ -156,14 +156,11 @@ pub struct NodeStatus {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum NodeState {
     /// The node has not registered since it was created or the leader changed.
-    Unknown,
+    Unknown = 0,
     /// The node missed its heartbeats.
-    Down,
+    Down = 1,
     /// The node has a dispatcher session.
-    Ready,
-    /// The node is looking for another manager. Current SwarmKit never sets this state.
-    #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "fingerprints number the variants"))]
-    Disconnected,
+    Ready = 2,
 }
 
 impl NodeState {
@@ -173,7 +170,6 @@ impl NodeState {
             NodeState::Unknown => "unknown",
             NodeState::Down => "down",
             NodeState::Ready => "ready",
-            NodeState::Disconnected => "disconnected",
         }
     }
 }

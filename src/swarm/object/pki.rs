@@ -38,34 +38,13 @@ impl Blacklist {
 }
 
 /// The issuance state of a node's certificate.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "fingerprints number the variants"))]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum IssuanceState {
-    /// A new node is waiting for its first certificate.
-    Pending,
     /// The certificate has been issued.
     #[default]
     Issued,
-    /// The node is waiting for a renewed certificate.
-    Renew,
     /// The node must renew its certificate because the root CA is being rotated.
     Rotate,
-    /// Signing failed permanently.
-    Failed,
-}
-
-impl IssuanceState {
-    /// Whether a certificate is waiting to be signed.
-    #[cfg(test)]
-    pub fn is_waiting(self) -> bool {
-        matches!(self, IssuanceState::Pending | IssuanceState::Renew)
-    }
-
-    /// Whether the CA has nothing left to sign for the node.
-    #[cfg(test)]
-    pub fn is_final(self) -> bool {
-        !self.is_waiting()
-    }
 }
 
 /// Signs node certificates with the root's key or, during a rotation, with the new root's key cross-signed by the old.

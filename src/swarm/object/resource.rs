@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A generic resource that a node offers or that is assigned to a task.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Generic {
     /// A number of interchangeable units.
     Discrete {
@@ -150,11 +150,11 @@ pub struct Plugin {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum PluginKind {
     /// A log driver.
-    Log,
+    Log = 0,
     /// A network driver.
-    Network,
+    Network = 1,
     /// A volume driver.
-    Volume,
+    Volume = 2,
 }
 
 impl PluginKind {

@@ -79,12 +79,12 @@ pub struct UpdateFailures {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[allow(missing_docs, reason = "SwarmKit's own names")]
 pub enum UpdateState {
-    Updating,
-    Paused,
-    Completed,
-    RollbackStarted,
-    RollbackPaused,
-    RollbackCompleted,
+    Updating = 0,
+    Paused = 1,
+    Completed = 2,
+    RollbackStarted = 3,
+    RollbackPaused = 4,
+    RollbackCompleted = 5,
 }
 
 impl UpdateState {

@@ -29,23 +29,24 @@ pub struct ServiceSpec {
 
 /// A service's mode and task count. An update can change the count but not the mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum Mode {
     /// A fixed number of replicas.
     Replicated {
         /// The desired number of replicas.
         replicas: u32,
-    },
+    } = 0,
     /// One task on each eligible node.
-    Global,
+    Global = 1,
     /// Tasks that run to completion.
     ReplicatedJob {
         /// Maximum number of tasks running at once.
         max_concurrent: u32,
         /// Number of tasks that must complete.
         total: u32,
-    },
+    } = 2,
     /// One task that runs to completion on each eligible node.
-    GlobalJob,
+    GlobalJob = 3,
 }
 
 impl Mode {
@@ -154,9 +155,9 @@ impl PortConfig {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[allow(missing_docs, reason = "the protocols' own names")]
 pub enum Protocol {
-    Tcp,
-    Udp,
-    Sctp,
+    Tcp = 0,
+    Udp = 1,
+    Sctp = 2,
 }
 
 impl Protocol {

@@ -57,63 +57,64 @@ pub struct Decision {
 
 /// The reason for a change to an object. It appears in the trace for `why`, but is not stored in the object.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum ChangeReason {
     /// Cluster creation, or a new leader creating missing defaults.
-    Setup,
+    Setup = 0,
     /// A user's request.
-    Request,
+    Request = 1,
     /// The allocator assigned ports, subnets or addresses.
-    Allocated,
+    Allocated = 2,
     /// The scheduler chose the node.
-    Placed(Decision),
+    Placed(Decision) = 3,
     /// No node passed the scheduler's filters.
-    Unplaceable,
+    Unplaceable = 4,
     /// A slot was empty.
-    FillSlot,
+    FillSlot = 5,
     /// An eligible node had no task of a global service.
-    FillNode,
+    FillNode = 6,
     /// The node is drained, down or removed, or fails the service's constraints.
-    NodeUnfit,
+    NodeUnfit = 7,
     /// A node had a surplus or outdated task of a global service.
-    Surplus,
+    Surplus = 8,
     /// The job was updated, and the task belongs to an earlier iteration.
-    JobAgain,
+    JobAgain = 9,
     /// The node no longer satisfies the task's constraints or reservations.
-    NonCompliant,
+    NonCompliant = 10,
     /// The service was scaled down.
-    ScaleDown,
+    ScaleDown = 11,
     /// The service was removed.
-    ServiceRemoved,
+    ServiceRemoved = 12,
     /// The given task terminated, and its restart policy applies.
-    Restart(TaskKey),
+    Restart(TaskKey) = 13,
     /// The given task's node is down, drained or removed.
-    NodeInvalid(TaskKey),
+    NodeInvalid(TaskKey) = 14,
     /// The restart delay has elapsed and the old task has stopped.
-    DelayOver,
+    DelayOver = 15,
     /// A rolling update replaces this task.
-    Update,
+    Update = 16,
     /// A rolling update started, completed, paused or rolled back.
-    UpdateProgress,
+    UpdateProgress = 17,
     /// An agent reported the task's status.
-    Reported,
+    Reported = 18,
     /// The node registered or missed its heartbeats, or the leader changed.
-    Heartbeats,
+    Heartbeats = 19,
     /// The task exceeded the history limit.
-    History,
+    History = 20,
     /// The task had desired state REMOVE and has stopped.
-    Gone,
+    Gone = 21,
     /// The task's node was down for a day, or was removed.
-    Orphaned,
+    Orphaned = 22,
     /// A node joined.
-    Joined,
+    Joined = 23,
     /// A node's certificate was renewed.
-    Renewed,
+    Renewed = 24,
     /// The root CA is being rotated.
-    RootRotation,
+    RootRotation = 25,
     /// The role manager reconciled a node's role with its spec.
-    Role,
+    Role = 26,
     /// The rebalancer is moving the task.
-    Rebalanced,
+    Rebalanced = 27,
 }
 
 /// The store after a transaction with a single change, kept so that the leader need not compute it again on commit.

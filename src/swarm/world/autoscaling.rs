@@ -55,7 +55,7 @@ impl World {
         };
         if let Some(request) = request {
             client.request += 1;
-            self.call(id, client.request, client.manager, request.into());
+            self.request(id, client.request, client.manager, request);
         }
         self.env.scheduling.autoscalers.insert(id, client);
     }

@@ -3,8 +3,6 @@
 use super::event::{ClientId, Event};
 use super::{DaemonState, Env, Host};
 use crate::engine::{Duration, Time};
-use crate::i18n::t;
-use crate::swarm::api::call::{ApiCall, Reply};
 use crate::swarm::api::query::{Query, StatsQuery};
 use crate::swarm::api::{Failure, NoAnswer, Request};
 use crate::swarm::client::RequestId;
@@ -68,10 +66,7 @@ impl Host {
     pub fn api_request(&mut self, client: ClientId, number: u64, request: &Arc<Request>, env: &mut Env) {
         let request_id = RequestId { client, number };
         match self.daemon {
-            DaemonState::Running if self.serves => match env.take_call(request_id) {
-                Some(call) => self.serve_call(request_id, call, env),
-                None => self.dispatch(request_id, request, false, env),
-            },
+            DaemonState::Running if self.serves => self.dispatch(request_id, request, false, env),
             // The socket accepts connections before the daemon serves them.
             DaemonState::Starting | DaemonState::Running => {
                 self.early.push((client, number, request.clone(), env.kernel.origin().landmark));
@@ -83,38 +78,6 @@ impl Host {
         }
     }
 
-    fn serve_call(&mut self, request_id: RequestId, call: ApiCall, env: &mut Env) {
-        match call {
-            ApiCall::Engine(request) => self.dispatch(request_id, &Arc::new(request), false, env),
-            ApiCall::CancelInfo => self.cancel_info(request_id.client, env),
-            ApiCall::Create(call) => {
-                env.changes.containers += 1;
-                let started = self.with_daemon(env, |daemon| daemon.create_with(&call.config, &call.tmpfs, request_id));
-                if let Err(error) = started {
-                    env.reply(request_id, Err(error.into()));
-                }
-            }
-            ApiCall::Query(Query::Stats(query)) if query.wait > 0 => {
-                let now = env.kernel.now();
-                let due = Time::ZERO + Duration::from_secs((now - Time::ZERO).as_secs() + i64::from(query.wait));
-                let sample = ApiCall::Query(Query::Stats(StatsQuery { wait: 0, ..query }));
-                env.send_call(request_id, self.id, sample, due - now);
-            }
-            ApiCall::Query(query) => {
-                if let Query::Stats(_) = query {
-                    env.assume(t!(load_stats_assumed));
-                }
-                match self.with_daemon(env, |daemon| daemon.query(&query, request_id.client)) {
-                    Ok(document) => env.send_reply(request_id, Reply::Document(document)),
-                    Err(error) => env.reply(request_id, Err(error.into())),
-                }
-            }
-            // The request was queued while the daemon was starting or paused. Reschedule it, because `World` handles image
-            // distribution.
-            ApiCall::Distribution(_) => env.send_call(request_id, self.id, call, env.settings.api_latency),
-        }
-    }
-
     /// Serves a request. `has_lock` is set if it has already waited for the swarm lock.
     pub(super) fn dispatch(&mut self, request_id: RequestId, request: &Arc<Request>, has_lock: bool, env: &mut Env) {
         env.changes.containers += 1;
@@ -122,6 +85,15 @@ impl Host {
             Handling::Completed(response) => env.reply(request_id, response),
             Handling::Started(Ok(())) => {}
             Handling::Started(Err(error)) => env.reply(request_id, Err(error.into())),
+            Handling::NextSample(query) => {
+                let now = env.kernel.now();
+                let due = Time::ZERO + Duration::from_secs((now - Time::ZERO).as_secs() + i64::from(query.wait));
+                let sample = Request::Query(Query::Stats(StatsQuery { wait: 0, ..query.clone() }));
+                env.send_request(request_id, self.id, sample.into(), due - now);
+            }
+            // The request was queued while the daemon was starting or paused. `World` intercepts it when it arrives again.
+            Handling::Distribution => env.send_request(request_id, self.id, request.clone(), env.settings.api_latency),
+            Handling::CancelInfo => self.cancel_info(request_id.client, env),
             Handling::Swarm(kind) => self.swarm_request(request_id, kind, request, has_lock, env),
         }
     }

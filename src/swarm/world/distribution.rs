@@ -6,11 +6,9 @@ use super::{DaemonState, Host, World};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::net::HostId;
-use crate::swarm::api::call::{ApiCall, Reply};
 use crate::swarm::api::distribution::{Build, Operation};
 use crate::swarm::api::query::Query;
 use crate::swarm::api::{ApiError, ExecResult, Filters, Request, Response};
-use crate::swarm::client::RequestId;
 use crate::swarm::daemon::EngineTimer;
 use crate::swarm::daemon::build::{Builder, context};
 use crate::swarm::daemon::engine::disk::DiskWrite;
@@ -26,7 +24,7 @@ const BUILD_STEP: Duration = Duration::from_millis(100);
 struct Progress {
     output: ExecResult,
     /// The data that the operation returns in place of output.
-    reply: Option<Reply>,
+    data: Option<Response>,
     duration: Duration,
 }
 
@@ -47,23 +45,18 @@ impl World {
             }
             _ => return false,
         };
-        let request_id = RequestId { client, number };
-        let call = self.env.exchanges.calls.get(&request_id).cloned();
-        let operation = match (call.as_deref(), request) {
-            (Some(ApiCall::Distribution(operation)), _) => operation.clone(),
-            (Some(ApiCall::Query(Query::Manifest(image))), _) => {
+        let operation = match request {
+            Request::Distribution(operation) => operation.clone(),
+            Request::Query(Query::Manifest(image)) => {
                 self.discover_registry(host, image);
                 return self.awaits_digest(event, client, host, image);
             }
-            (
-                _,
-                Request::ServiceCreate { spec, query_registry } | Request::ServiceUpdate { spec, query_registry, .. },
-            ) => {
+            Request::ServiceCreate { spec, query_registry } | Request::ServiceUpdate { spec, query_registry, .. } => {
                 let image = &spec.task_template.container_spec.image;
                 self.discover_registry(host, image);
                 return *query_registry && self.awaits_digest(event, client, host, image);
             }
-            (_, Request::ImagePull(image)) => {
+            Request::ImagePull(image) => {
                 self.discover_registry(host, image);
                 return false;
             }
@@ -72,14 +65,10 @@ impl World {
         if !self.host(host).accepts_requests() {
             return false;
         }
-        self.env.exchanges.calls.remove(&request_id);
         let mut progress = Progress::default();
         let result = self.run_operation(operation, client, host, &mut progress);
-        if let Some(reply) = progress.reply {
-            self.env.send_reply(request_id, reply);
-            return true;
-        }
-        let response = result.map(|()| Response::Executed(Arc::new(progress.output))).map_err(Into::into);
+        let output = || Response::Executed(Arc::new(progress.output));
+        let response = result.map(|()| progress.data.unwrap_or_else(output)).map_err(Into::into);
         let after = self.env.settings.api_latency + progress.duration;
         self.env.kernel.schedule_in(after, Event::Answer { client, number, answer: Arc::new(response) });
         true
@@ -148,18 +137,19 @@ impl World {
                 host.with_daemon(env, |daemon| daemon.plugin_change(&name, state, force))?
             }
             Operation::PluginList => {
-                progress.reply = Some(Reply::Plugins(host.with_daemon(env, |daemon| daemon.plugin_list())));
+                progress.data = Some(Response::Plugins(Arc::new(host.with_daemon(env, |daemon| daemon.plugin_list()))));
             }
             Operation::ImagePrune(filters) => {
                 let report = host.with_daemon(env, |daemon| daemon.prune_images(&Filters(filters)))?;
-                progress.reply = Some(Reply::ImagesPruned(report));
+                progress.data = Some(Response::ImagesPruned(Arc::new(report)));
             }
             Operation::UpdateCpus(name, limit) => {
                 env.changes.containers += 1;
                 host.with_daemon(env, |daemon| daemon.update_cpus(&name, limit))?;
             }
             Operation::DiskUsage => {
-                progress.reply = Some(Reply::DiskUsage(host.with_daemon(env, |daemon| daemon.disk_usage())));
+                progress.data =
+                    Some(Response::DiskUsage(Arc::new(host.with_daemon(env, |daemon| daemon.disk_usage()))));
             }
         }
         if self.env.rules.image_facts_apply {

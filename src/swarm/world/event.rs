@@ -23,18 +23,18 @@ use std::sync::Arc;
 #[repr(u64)]
 pub enum Event {
     /// A Raft tick of a manager.
-    Tick(HostId, Boot),
+    Tick(HostId, Boot) = 0,
     /// A manager's Raft write has reached the disk.
-    DiskDone(HostId, Boot),
+    DiskDone(HostId, Boot) = 1,
     /// A timer of the leader's control loops, with the term in which it is valid and its due time on the host's
     /// monotonic clock.
-    Leader(HostId, u64, LeaderTimer, Time),
+    Leader(HostId, u64, LeaderTimer, Time) = 2,
     /// An agent timer.
-    Agent(HostId, Boot, AgentTimer),
+    Agent(HostId, Boot, AgentTimer) = 3,
     /// A container engine timer. It has no boot number, because containers outlive the daemon process.
-    Engine(HostId, EngineTimer),
+    Engine(HostId, EngineTimer) = 4,
     /// A certificate renewal timer.
-    Renewer(HostId, Boot, RenewerTimer),
+    Renewer(HostId, Boot, RenewerTimer) = 5,
     /// The TLS handshake of a new connection failed.
     TlsFailed {
         /// The host that opened the connection.
@@ -45,22 +45,22 @@ pub enum Event {
         peer: HostId,
         /// The handshake error.
         failure: Arc<TlsFailure>,
-    },
+    } = 6,
     /// A timer of an API call in progress.
-    Call(HostId, Boot, u64, CallTimer),
+    Call(HostId, Boot, u64, CallTimer) = 7,
     /// A timer of a node's promotion or demotion.
-    Role(HostId, Boot, RoleTimer),
+    Role(HostId, Boot, RoleTimer) = 8,
     /// The daemon has finished starting.
-    DaemonUp(HostId, Boot),
+    DaemonUp(HostId, Boot) = 9,
     /// A packet arrives.
-    Packet(Arc<Packet>),
+    Packet(Arc<Packet>) = 10,
     /// A retransmission timer for the lost packets of a stream.
     Resend {
         /// The stream's source, destination and direction.
         stream: super::StreamKey,
         /// The retransmission count.
         attempt: u32,
-    },
+    } = 11,
     /// A connection to the peer was reset or refused.
     Reset {
         /// The host that observes the reset.
@@ -71,7 +71,7 @@ pub enum Event {
         peer: HostId,
         /// True if a send was refused, false if an idle connection was closed.
         refused: bool,
-    },
+    } = 12,
     /// A send to a Raft peer timed out.
     SendFailed {
         /// The sender.
@@ -80,7 +80,7 @@ pub enum Event {
         boot: Boot,
         /// The Raft peer.
         peer: HostId,
-    },
+    } = 13,
     /// A message was delivered to a Raft peer. It is reported only if the sender's state depends on it.
     SendDone {
         /// The sender.
@@ -91,7 +91,7 @@ pub enum Event {
         peer: HostId,
         /// Whether the message was a snapshot.
         snapshot: bool,
-    },
+    } = 14,
     /// A client's request reaches a daemon.
     Request {
         /// The sender.
@@ -102,7 +102,7 @@ pub enum Event {
         host: HostId,
         /// The request.
         body: Arc<Request>,
-    },
+    } = 15,
     /// A response reaches a client.
     Answer {
         /// The recipient.
@@ -111,27 +111,27 @@ pub enum Event {
         number: u64,
         /// The response.
         answer: Arc<Answer>,
-    },
+    } = 16,
     /// A timer set by a client.
     ClientTimer {
         /// The timer's owner.
         client: ClientId,
         /// The client's timer number.
         number: u64,
-    },
+    } = 17,
     /// A daemon restarts its swarm node after a failure.
-    SwarmUp(HostId, Boot),
+    SwarmUp(HostId, Boot) = 18,
     /// A flapping link goes down or up. Ignored if the link's flap number has changed since.
-    Flap(HostId, HostId, u64),
+    Flap(HostId, HostId, u64) = 19,
     /// A timer of a node's networks.
-    Network(HostId, Boot, NetworkTimer),
+    Network(HostId, Boot, NetworkTimer) = 20,
     /// Gossip delivery: one node's updates reach another.
     News {
         /// The node that owns the records.
         from: HostId,
         /// The recipient.
         to: HostId,
-    },
+    } = 21,
     /// Suspicion timeout: a node's failure detector declares a peer dead.
     Silent {
         /// The node that detects the failure.
@@ -140,15 +140,15 @@ pub enum Event {
         peer: HostId,
         /// The event is ignored if the peer has responded since this time.
         since: Time,
-    },
+    } = 22,
     /// Request timer: the next step of a request between programs is due.
-    Asking(u64),
+    Asking(u64) = 23,
     /// Load timer: the next request of a load is due.
-    Client(u32),
+    Client(u32) = 24,
     /// Key check: the validity of the nodes' gossip keys may have changed.
-    Keys,
+    Keys = 25,
     /// A packet-level gossip event or, if `None`, delivery of the updates that nodes have received.
-    Gossip(Option<Arc<plane::Event<Record>>>),
+    Gossip(Option<Arc<plane::Event<Record>>>) = 26,
 }
 
 /// A failed TLS handshake.
@@ -190,7 +190,9 @@ impl Hash for Event {
                 (host, boot, peer, flag).hash(state);
             }
             Event::SendFailed { host, boot, peer } => (host, boot, peer).hash(state),
-            Event::Request { client, number, host, body } => (client, number, host, body).hash(state),
+            Event::Request { client, number, host, body } => {
+                (client, number, host, std::mem::discriminant(&**body)).hash(state)
+            }
             Event::Answer { client, number, answer: response } => (client, number, response.is_ok()).hash(state),
             Event::ClientTimer { client, number } => (client, number).hash(state),
             Event::SwarmUp(host, boot) => (host, boot).hash(state),
@@ -256,7 +258,7 @@ impl Hash for Packet {
             },
             Body::Call { call, .. } => call.hash(state),
             Body::CallDone { call, answer: response } => (call, response.is_ok()).hash(state),
-            Body::Logs { stream, request } => (stream, request).hash(state),
+            Body::Logs { stream, request } => (stream, request.is_some()).hash(state),
             Body::LogsPart { stream, part } => {
                 (stream, part.as_ref().as_ref().map_or(0, |part| part.lines.len())).hash(state);
             }

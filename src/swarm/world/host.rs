@@ -97,7 +97,7 @@ pub struct Host {
 }
 
 /// The state of a host's daemon process.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DaemonState {
     /// The host is off.
     Off,

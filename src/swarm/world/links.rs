@@ -32,9 +32,9 @@ type Segments = Vec<(Arc<Packet>, EventId)>;
 /// The round trips that a stream can begin in one instant, each with its own draw.
 #[derive(Clone, Copy, Hash)]
 enum Exchange {
-    TcpHandshake,
-    TlsHandshake,
-    Data,
+    TcpHandshake = 0,
+    TlsHandshake = 1,
+    Data = 2,
 }
 
 /// A stream that waits for a retransmission.

@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 /// A trace event. It includes names, so that it stays readable after its objects are deleted.
 #[derive(Clone, Debug, PartialEq)]
+#[repr(u8)]
 pub enum TraceEvent {
     /// A command line was entered at a terminal or by a scenario step.
     Typed {
@@ -20,19 +21,19 @@ pub enum TraceEvent {
         host: HostId,
         /// The command line.
         line: Arc<str>,
-    },
+    } = 0,
     /// A fault was injected or removed.
     Fault {
         /// The command as given.
         text: Arc<str>,
         /// The fault, from which observers derive the active faults and the affected hosts.
         fault: Arc<Fault>,
-    },
+    } = 1,
     /// A daemon finished starting.
     DaemonUp {
         /// The daemon's host.
         host: HostId,
-    },
+    } = 2,
     /// A Raft member started an election.
     Candidate {
         /// The candidate.
@@ -40,14 +41,14 @@ pub enum TraceEvent {
         term: u64,
         /// The leader has handed over to it.
         is_transfer: bool,
-    },
+    } = 3,
     /// A Raft member was elected leader.
     Elected {
         /// The new leader.
         host: HostId,
         /// Its term.
         term: u64,
-    },
+    } = 4,
     /// A leader has applied its log and started its control loops.
     Leads {
         /// The leader.
@@ -56,7 +57,7 @@ pub enum TraceEvent {
         lineage: LineageId,
         /// The size of its Raft group.
         members: usize,
-    },
+    } = 5,
     /// A leader stepped down.
     SteppedDown {
         /// The former leader.
@@ -65,7 +66,7 @@ pub enum TraceEvent {
         term: u64,
         /// Whether it lost the quorum, rather than seeing a higher term.
         no_quorum: bool,
-    },
+    } = 6,
     /// The leader marked another manager reachable or unreachable.
     Reachable {
         /// The leader.
@@ -74,7 +75,7 @@ pub enum TraceEvent {
         peer: HostId,
         /// Whether it is reachable.
         active: bool,
-    },
+    } = 7,
     /// The leader applied the addition of a Raft member, or a change of its address.
     MemberAdded {
         /// The leader.
@@ -83,7 +84,7 @@ pub enum TraceEvent {
         peer: HostId,
         /// The new member count.
         members: usize,
-    },
+    } = 8,
     /// The leader applied the removal of a Raft member.
     MemberRemoved {
         /// The leader.
@@ -92,31 +93,31 @@ pub enum TraceEvent {
         peer: HostId,
         /// The new member count.
         members: usize,
-    },
+    } = 9,
     /// A manager learned of its removal from Raft and stopped.
     LeftRaft {
         /// The removed manager.
         host: HostId,
-    },
+    } = 10,
     /// A node received a certificate for a different role.
     Certified {
         /// The node's host.
         host: HostId,
         /// The new role.
         role: Role,
-    },
+    } = 11,
     /// A manager started a single-member cluster from its own state.
     NewCluster {
         /// The manager.
         host: HostId,
-    },
+    } = 12,
     /// A manager took a snapshot of its store.
     SnapshotTaken {
         /// The manager.
         host: HostId,
         /// The snapshot's last log index.
         index: u64,
-    },
+    } = 13,
     /// A leader sends its snapshot to a member that is too far behind for its log.
     SnapshotSent {
         /// The leader.
@@ -125,14 +126,14 @@ pub enum TraceEvent {
         peer: HostId,
         /// The snapshot's last log index.
         index: u64,
-    },
+    } = 14,
     /// A manager installed a snapshot from its leader.
     SnapshotRestored {
         /// The manager.
         host: HostId,
         /// The snapshot's last log index.
         index: u64,
-    },
+    } = 15,
     /// A node joined, or its state or availability changed.
     Node {
         /// The node.
@@ -147,14 +148,14 @@ pub enum TraceEvent {
         availability: Option<&'static str>,
         /// Whether the node has just joined.
         joined: bool,
-    },
+    } = 16,
     /// A node was removed from the store.
     NodeRemoved {
         /// The node. Not part of the fingerprint.
         node: NodeKey,
         /// The node's name.
         name: Arc<str>,
-    },
+    } = 17,
     /// A service was created or updated, or its update status changed.
     Service {
         /// The service.
@@ -179,12 +180,12 @@ pub enum TraceEvent {
         update: Option<(UpdateState, Arc<str>)>,
         /// The failure counts of an update that has just halted.
         failures: Option<UpdateFailures>,
-    },
+    } = 18,
     /// A service was removed.
     ServiceRemoved {
         /// The service's name.
         name: Arc<str>,
-    },
+    } = 19,
     /// A task was created or changed.
     Task {
         /// The task.
@@ -209,7 +210,7 @@ pub enum TraceEvent {
         err: Option<Arc<str>>,
         /// The reason for the change.
         why: ChangeReason,
-    },
+    } = 20,
     /// A task was deleted from the store.
     TaskRemoved {
         /// Its service's name.
@@ -218,7 +219,7 @@ pub enum TraceEvent {
         slot: u32,
         /// The reason for the deletion.
         why: ChangeReason,
-    },
+    } = 21,
     /// A container started.
     ContainerStarted {
         /// The container's host.
@@ -227,7 +228,7 @@ pub enum TraceEvent {
         name: Arc<str>,
         /// The host ports of a standalone container. Not part of the fingerprint.
         ports: Arc<[u16]>,
-    },
+    } = 22,
     /// A container exited.
     ContainerEnded {
         /// The container's host.
@@ -241,7 +242,7 @@ pub enum TraceEvent {
         /// The event of the client request that ended it, if any (`docker stop`, `kill`, `restart`, `rm -f`). Not part
         /// of the fingerprint.
         asked: Option<EventId>,
-    },
+    } = 23,
     /// A container's health status changed.
     ContainerHealth {
         /// The container's host.
@@ -250,14 +251,14 @@ pub enum TraceEvent {
         name: Arc<str>,
         /// Whether it is now healthy.
         healthy: bool,
-    },
+    } = 24,
     /// A packet was dropped by a cut or a firewall, or had no receiver.
     Dropped {
         /// The sender.
         from: HostId,
         /// The destination.
         to: HostId,
-    },
+    } = 25,
     /// A certificate was rejected.
     Refused {
         /// The host that rejected it.
@@ -266,14 +267,14 @@ pub enum TraceEvent {
         peer: HostId,
         /// The error message.
         text: Arc<str>,
-    },
+    } = 26,
     /// A daemon is running but could not start its swarm node.
     NotStarted {
         /// The daemon's host.
         host: HostId,
         /// The reason.
         text: Arc<str>,
-    },
+    } = 27,
     /// A node renewed its certificate.
     Certificate {
         /// The node's host.
@@ -282,12 +283,12 @@ pub enum TraceEvent {
         role: Role,
         /// The expiry time.
         until: Time,
-    },
+    } = 28,
     /// A root CA rotation started or ended.
     RootRotation {
         /// Whether it has ended, by completion or cancellation.
         done: bool,
-    },
+    } = 29,
     /// A network, secret or config was created, allocated, updated or removed.
     Object {
         /// `network`, `secret` or `config`.
@@ -298,38 +299,38 @@ pub enum TraceEvent {
         change: &'static str,
         /// The subnets of an allocated network.
         detail: Arc<str>,
-    },
+    } = 30,
     /// A note from the scenario's author.
     Note {
         /// The note.
         text: Arc<str>,
-    },
+    } = 31,
     /// A swarm node stopped with an error. Its daemon restarts it later.
     SwarmStopped {
         /// The node's host.
         host: HostId,
         /// The error message.
         error: Arc<str>,
-    },
+    } = 32,
     /// A node's labels or desired role changed. Not part of the fingerprint.
     NodeWanted {
         /// The node's name.
         name: Arc<str>,
         /// The change: `label zone=east`, `no label zone`, `role manager`, `engine label ssd=yes`.
         change: Arc<str>,
-    },
+    } = 33,
     /// A host left its swarm. Not part of the fingerprint.
     Left {
         /// The host that left.
         host: HostId,
-    },
+    } = 34,
     /// A shell started one `docker` command of a line, or ran a fault command. Not part of the fingerprint.
     Command {
         /// The shell's host.
         host: HostId,
         /// The command as typed.
         line: Arc<str>,
-    },
+    } = 35,
 }
 
 impl TraceEvent {

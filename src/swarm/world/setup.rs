@@ -245,7 +245,6 @@ impl World {
             injections: Arc::default(),
             edits: Arc::default(),
             rules: Rules::CURRENT,
-            exchanges: Default::default(),
             assumptions: Arc::default(),
         };
         let mut world = Self { env, hosts: Vec::new() };

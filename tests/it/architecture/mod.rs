@@ -321,6 +321,28 @@ fn the_model_uses_no_hash_order_clock_or_os_randomness() {
     assert_no_violations("the model uses no hash order, clock or OS randomness", violations);
 }
 
+/// Fingerprints and the keys of random streams hash discriminants, so a variant's place must not decide its number.
+#[test]
+fn hashed_enums_number_their_variants() {
+    // The `Hash` of another type reads the discriminants of these.
+    let hashed_elsewhere = ["Request", "Body", "MessageKind"];
+    let declaration = regex::Regex::new(r"(?ms)^((?:(?:#\[|// )[^\n]*\n)+)[^\n]*enum (\w+)[^\n]*\{\n(.*?)^\}").unwrap();
+    let (mut violations, mut count) = (Vec::new(), 0);
+    for source in sources().iter().filter(|it| !it.is_test() && matches!(it.module(), "raft" | "net" | "swarm")) {
+        for (_, [attributes, name, body]) in declaration.captures_iter(&source.text).map(|found| found.extract()) {
+            let has_own_hash = [" ", "<"].iter().any(|end| source.text.contains(&format!("Hash for {name}{end}")));
+            if attributes.contains("Hash") || has_own_hash || hashed_elsewhere.contains(&name) {
+                count += 1;
+                let ends = body.lines().filter(|line| line.ends_with(',') && !line.starts_with("     "));
+                let unnumbered = ends.filter(|line| !line.contains(" = ") && !line.starts_with("    //"));
+                violations.extend(unnumbered.map(|line| format!("src/{}: {name}: {line}", source.path)));
+            }
+        }
+    }
+    assert!(count > 20, "too few hashed enums found");
+    assert_no_violations("a hashed enum gives each variant a number of its own", violations);
+}
+
 #[test]
 fn every_file_is_declared_as_a_module() {
     let sources = sources();

@@ -91,12 +91,11 @@ fn docker(lab: &Lab, args: &[&str], file: &[u8]) -> bool {
                 client.handle(Input::File { path, content }, world.now().nanos())
             }
             Some(Action::Call { request, call }) => {
-                world.call(ClientId(0), request, HostId(0), call);
+                world.request(ClientId(0), request, HostId(0), call);
                 world.run_until(world.now() + Duration::from_secs(30));
                 let now = world.now().nanos();
                 match world.take_client_events().pop() {
-                    Some((_, Some(reply))) => client.handle_reply(request, reply, now),
-                    Some((ClientEvent::Answer { answer, .. }, None)) => {
+                    Some(ClientEvent::Answer { answer, .. }) => {
                         client.handle(Input::Answer { request, answer: (*answer).clone() }, now)
                     }
                     _ => return false,

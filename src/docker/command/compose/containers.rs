@@ -10,7 +10,7 @@ use crate::docker::invocation::unmodelled;
 use crate::docker::rows::{self, Listing};
 use crate::docker::script::{Context, Finish, Stop};
 use crate::i18n::t;
-use crate::swarm::api::create::{CreateCall, split_tmpfs};
+use crate::swarm::api::split_tmpfs;
 use crate::swarm::api::{
     ContainerCreate, ContainerSummary, EndpointRequest, FileKind, Filters, Labels, MountRequest, PortRequest, Request,
     ServiceMode, VolumeCreate,
@@ -160,7 +160,7 @@ fn container_template(
     source: &Source,
     project: &Project,
     name: &str,
-) -> Result<(CreateCall, u64), Stop> {
+) -> Result<(ContainerCreate, u64), Stop> {
     let definition = &project.services[name];
     let value = json!(definition);
     let service = convert::service(&source.name, name, definition, project, Vec::new(), Vec::new())?;
@@ -241,11 +241,10 @@ fn container_template(
         .map(|image| image.id.clone())
         .ok()
         .filter(|_| definition.contains_key("build"));
-    let mut call = CreateCall::new(template, list(&value["tmpfs"]).iter().map(|text| split_tmpfs(text)));
-    let options: String = call.tmpfs.values().map(|options| format!(" {options}")).collect();
-    let hash = Sha256::digest(format!("{:?} {image:?}{options}", call.config));
-    call.config.spec.labels.insert(CONFIG_HASH.into(), hash.iter().map(|byte| format!("{byte:02x}")).collect());
-    Ok((call, replicas))
+    template = template.with_tmpfs(list(&value["tmpfs"]).iter().map(|text| split_tmpfs(text)));
+    let hash = Sha256::digest(format!("{template:?} {image:?}"));
+    template.spec.labels.insert(CONFIG_HASH.into(), hash.iter().map(|byte| format!("{byte:02x}")).collect());
+    Ok((template, replicas))
 }
 
 /// Fails unless the dependencies that must complete have done so.
@@ -293,7 +292,7 @@ pub fn up(context: &mut Context) -> Result<Finish, Stop> {
         let mut kept = Vec::new();
         for container in existing.iter().filter(|container| label(container, SERVICE) == service) {
             let number = label(container, NUMBER).parse().unwrap_or(u64::MAX);
-            let is_current = container.labels.get(CONFIG_HASH) == template.config.spec.labels.get(CONFIG_HASH);
+            let is_current = container.labels.get(CONFIG_HASH) == template.spec.labels.get(CONFIG_HASH);
             if number <= replicas && is_current && !context.flags.is_set("force-recreate") {
                 kept.push((number, container));
             } else {
@@ -301,8 +300,7 @@ pub fn up(context: &mut Context) -> Result<Finish, Stop> {
             }
         }
         for number in 1..=replicas {
-            let mut call = template.clone();
-            let request = &mut call.config;
+            let mut request = template.clone();
             if request.name.is_empty() {
                 request.name = format!("{}-{service}-{number}", source.name);
             }
@@ -314,13 +312,13 @@ pub fn up(context: &mut Context) -> Result<Finish, Stop> {
                 }
                 Some((_, container)) => container.id.clone(),
                 None => {
-                    let id = create_container(context, &call)??;
-                    report(context, "Container", &call.config.name, "Created");
+                    let id = create_container(context, &request)??;
+                    report(context, "Container", &request.name, "Created");
                     id
                 }
             };
             context.order(&Request::ContainerStart(id))??;
-            report(context, "Container", &call.config.name, "Started");
+            report(context, "Container", &request.name, "Started");
         }
     }
     Ok(Finish::default())

@@ -5,7 +5,6 @@
 use super::{Decoded, Field, invalid};
 use crate::docker::http::version::Version;
 use crate::docker::mount::short_form;
-use crate::swarm::api::create::CreateCall;
 use crate::swarm::api::{
     ContainerCreate, ContainerSpec, DnsConfig, EndpointRequest, HostOptions, Labels, Mount, MountRequest, PortRequest,
     Resources,
@@ -30,7 +29,7 @@ const UNMODELLED: [&str; 15] = [
     "HostConfig.CpuRealtimeRuntime",
 ];
 
-pub(in crate::docker::http) fn create(body: Field, name: &str, version: Version) -> Decoded<Box<CreateCall>> {
+pub(in crate::docker::http) fn create(body: Field, name: &str, version: Version) -> Decoded<Box<ContainerCreate>> {
     let spec = spec(body, version)?;
     if spec.image.is_empty() {
         return Err(invalid("config cannot be empty in order to create a container"));
@@ -51,6 +50,7 @@ pub(in crate::docker::http) fn create(body: Field, name: &str, version: Version)
     };
     let exposed = body.at("ExposedPorts")?.entries()?;
     let config = ContainerCreate {
+        tmpfs_options: Default::default(),
         name: name.into(),
         limits: Resources {
             nano_cpus: host.get("NanoCpus")?,
@@ -78,7 +78,7 @@ pub(in crate::docker::http) fn create(body: Field, name: &str, version: Version)
         spec,
     };
     let tmpfs = host.get::<Labels>("Tmpfs")?;
-    Ok(Box::new(CreateCall::new(config, tmpfs.iter().map(|(target, options)| (&**target, &**options)))))
+    Ok(Box::new(config.with_tmpfs(tmpfs.iter().map(|(target, options)| (&**target, &**options)))))
 }
 
 fn or_default(text: String, default: &str) -> String {

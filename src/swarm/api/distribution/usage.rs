@@ -1,9 +1,9 @@
 //! The responses of `GET /system/df` and `POST /images/prune`.
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// The disk usage of one host.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct DiskUsage {
     pub image_usage: Usage,
@@ -15,7 +15,7 @@ pub struct DiskUsage {
 }
 
 /// The disk usage of one kind of object, in bytes.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Usage {
     pub active_count: usize,
@@ -36,7 +36,7 @@ impl FromIterator<(i64, bool)> for Usage {
     }
 }
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct VolumeUsage {
     pub name: String,
@@ -45,14 +45,14 @@ pub struct VolumeUsage {
     pub size: i64,
 }
 
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ImagePruneReport {
     pub images_deleted: Vec<ImageDeletion>,
     pub space_reclaimed: i64,
 }
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub enum ImageDeletion {
     /// A name was removed.
     Untagged(String),

@@ -3,9 +3,7 @@
 //! Source: cli.md §5.8, networking.md §1.8; moby `daemon/create.go`, `daemon/names.go`.
 
 use crate::engine::Duration;
-use crate::swarm::api::{
-    Answer, ApiError, ContainerCreate, EndpointRequest, ExecRequest, Labels, Request, Response, Top,
-};
+use crate::swarm::api::{Answer, ApiError, ContainerCreate, EndpointRequest, ExecRequest, Request, Response, Top};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::engine::volume_mounts::resolve_mounts;
 use crate::swarm::daemon::engine::{Container, ContainerState, Owner, Standalone};
@@ -74,16 +72,7 @@ impl Daemon<'_> {
 
     /// Creates a container. The response is sent once it exists.
     pub fn container_create(&mut self, request: &ContainerCreate, request_id: RequestId) -> Result<(), ApiError> {
-        self.create_with(request, &Labels::new(), request_id)
-    }
-
-    /// Creates a container whose tmpfs mounts have these options.
-    pub(in crate::swarm) fn create_with(
-        &mut self,
-        request: &ContainerCreate,
-        tmpfs: &Labels,
-        RequestId { client, number }: RequestId,
-    ) -> Result<(), ApiError> {
+        let RequestId { client, number } = request_id;
         let settings = Settings::of_request(request);
         settings.verify(self.description, &self.engine.paths).map_err(|text| ApiError::new(400, text))?;
         for endpoint in &request.endpoints {
@@ -151,6 +140,7 @@ impl Daemon<'_> {
             }
         }
         let mounts = resolve_mounts(id, &request.mounts, &request.spec, &contents, self.cx.seed);
+        let tmpfs_options = request.tmpfs_options.clone();
         let mut request = request.clone();
         if request.publish_all {
             let taken: Vec<u16> = request.ports.iter().map(|port| port.target).collect();
@@ -174,7 +164,7 @@ impl Daemon<'_> {
         let owner = Owner::User(Box::new(standalone));
         let mut container = Container::new(id, name, image, behaviour, program, owner, Id::default());
         container.contents = contents;
-        (container.mounts, container.tmpfs_options) = (mounts, tmpfs.clone());
+        (container.mounts, container.tmpfs_options) = (mounts, tmpfs_options);
         self.run_engine(|engine, cx, out| engine.make_for(client, number, container, cx, out));
         Ok(())
     }

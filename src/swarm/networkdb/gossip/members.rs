@@ -12,7 +12,7 @@ use crate::engine::Time;
 use std::sync::Arc;
 
 /// A member's state, as seen by one node.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MemberState {
     /// Not suspected.
     Alive,

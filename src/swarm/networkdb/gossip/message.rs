@@ -9,12 +9,12 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 /// A packet's transport. Both use port 7946, but they fail in different ways.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Hash)]
 pub enum Transport {
     /// UDP: may be delayed, duplicated or lost.
-    Datagram,
+    Datagram = 0,
     /// TCP: delivered unless the path is cut. The machine retries an unanswered packet as the kernel retries a SYN.
-    Stream,
+    Stream = 1,
 }
 
 /// A packet to send.
@@ -53,35 +53,36 @@ pub struct Packet<V> {
 
 /// A gossip message.
 #[derive(Clone, Debug)]
+#[repr(u8)]
 pub enum Body<V> {
     /// Carries only piggybacked membership updates.
-    Rumours,
+    Rumours = 0,
     /// A direct probe. Only `target` replies, since another member may have its address by now.
     Ping {
         /// The sequence number, which the reply echoes.
         number: u32,
         /// The member being probed.
         target: Peer,
-    },
+    } = 1,
     /// A request to probe `target` indirectly.
     PingFor {
         /// The sequence number.
         number: u32,
         /// The member being probed.
         target: Peer,
-    },
+    } = 2,
     /// A probe succeeded.
     Ack {
         /// The probe's sequence number.
         number: u32,
-    },
+    } = 3,
     /// An indirect probe failed.
     Nack {
         /// The probe's sequence number.
         number: u32,
-    },
+    } = 4,
     /// Records of a network.
-    Records(NetworkId, Vec<Record<V>>),
+    Records(NetworkId, Vec<Record<V>>) = 5,
     /// A push/pull request or response with the full membership state.
     Exchange {
         /// The sequence number.
@@ -90,7 +91,7 @@ pub enum Body<V> {
         answer: bool,
         /// The sender's membership state.
         known: MembershipState,
-    },
+    } = 6,
     /// A bulk sync request or response with all records of the common networks.
     Sync {
         /// The sequence number.
@@ -99,7 +100,7 @@ pub enum Body<V> {
         answer: bool,
         /// The complete tables.
         tables: Vec<(NetworkId, Arc<Table<V>>)>,
-    },
+    } = 7,
 }
 
 impl<V> Body<V> {
@@ -139,7 +140,7 @@ impl MembershipState {
 }
 
 /// A membership update, which is broadcast to the whole cluster.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MemberUpdate {
     /// The member is alive, with this incarnation. Only the member itself raises that number.
     Alive(Peer, u32),

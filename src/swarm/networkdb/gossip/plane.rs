@@ -35,6 +35,7 @@ impl Fidelity {
 
 /// A scheduled gossip event.
 #[derive(Clone, Debug)]
+#[repr(u8)]
 pub enum Event<V> {
     /// A packet arrives.
     Packet {
@@ -44,23 +45,23 @@ pub enum Event<V> {
         by: Transport,
         /// The packet.
         packet: Arc<Packet<V>>,
-    },
+    } = 0,
     /// A host's kernel refuses a connection.
     Refused {
         /// The host that tried to connect.
         to: u16,
         /// The host that refused.
         host: u16,
-    },
+    } = 1,
     /// A machine's timer fires.
     Wake {
         /// The machine's host.
         host: u16,
         /// The scheduled time. The event is stale if the machine has been rescheduled since.
         at: Time,
-    },
+    } = 2,
     /// A check for whether the machines can sleep or must wake.
-    Look,
+    Look = 3,
 }
 
 impl<V> Hash for Event<V> {

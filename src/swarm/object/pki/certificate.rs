@@ -57,7 +57,7 @@ pub enum CertStatus {
 }
 
 /// Why a handshake fails.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TlsError {
     /// The peer's certificate is expired or not yet valid by the verifier's clock.
     OutOfTime {

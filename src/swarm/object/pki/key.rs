@@ -43,7 +43,7 @@ impl fmt::Debug for UnlockKey {
 }
 
 /// Why `swarm unlock` fails.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnlockError {
     /// The swarm is not locked.
     #[error("swarm is not locked")]
@@ -78,17 +78,18 @@ pub struct Kek {
 
 /// The rotation state of the data encryption key (DEK) of a manager's Raft log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum DekState {
     /// No rotation is in progress.
     #[default]
-    Settled,
+    Settled = 0,
     /// Autolock was enabled, and the DEK must be replaced because it was stored unencrypted.
-    NeedsRotation,
+    NeedsRotation = 1,
     /// New entries use the new key. Old files are deleted once a snapshot covers `until`.
     Pending {
         /// The index that the snapshot must reach.
         until: u64,
-    },
+    } = 2,
 }
 
 /// The keys on a node's disk.

@@ -62,15 +62,15 @@ pub(super) enum CallKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum CallTimer {
     /// Check for a leader again.
-    Poll,
+    Poll = 0,
     /// The call has timed out.
-    Deadline,
+    Deadline = 1,
     /// Retry the join.
-    Retry,
+    Retry = 2,
     /// The operation's simulated duration has elapsed.
-    Finish,
+    Finish = 3,
     /// Resume the requests queued for the swarm lock. Not tied to one call.
-    Line,
+    Line = 4,
 }
 
 impl Host {

@@ -32,22 +32,20 @@ pub(super) const STARTUP_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A timer of a role change. The numbers identify stale timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[repr(u8)]
 pub enum RoleTimer {
-    /// Never set. A node whose Raft join fails is restarted.
-    #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "fingerprints number the variants"))]
-    Join(u64),
     /// The request to join Raft has timed out.
-    JoinTimeout(u64),
+    JoinTimeout(u64) = 1,
     /// A removed manager's wait for a worker certificate is over.
-    RoleWait(u32),
+    RoleWait(u32) = 2,
     /// A removed manager has stopped.
-    Stopped,
+    Stopped = 3,
     /// Serve the API without waiting for the node any longer.
-    Serve,
+    Serve = 4,
     /// The local manager's socket exists, so the agent switches to it.
-    OwnManager,
+    OwnManager = 5,
     /// The old node of a `--force-new-cluster` has stopped.
-    Recover(u64),
+    Recover(u64) = 6,
 }
 
 /// A request to join Raft.
