@@ -31,12 +31,14 @@ pub(crate) use t;
 
 /// A language that has a folder in `locales/`. Messages that it lacks are shown in English.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Locale(&'static str);
 
 impl Locale {
     /// The default locale.
     pub const ENGLISH: Self = Self("en");
+
+    #[cfg(feature = "internals")]
+    pub const RUSSIAN: Self = Self("ru");
 
     /// Every locale that a user can choose.
     pub fn all() -> impl Iterator<Item = Self> {

@@ -21,7 +21,6 @@ mod keep;
 mod line;
 mod marks;
 mod notice;
-mod options;
 mod own_swarm;
 mod presenter;
 pub mod progress;
@@ -35,13 +34,14 @@ mod spoiler;
 mod student;
 mod suggestions;
 mod text;
-mod translated;
+mod translations;
 pub mod trial;
 mod way;
 
 use crate::engine::Duration;
 use crate::predicate::Condition;
 use crate::scenario::Scenario;
+use crate::scenario::presentation::Tab;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -58,13 +58,10 @@ pub use notice::Notice;
 pub use presenter::wrap;
 pub use presenter::{IDLE_ADVANCE, InputResult, LessonPresenter, letter};
 pub(crate) use presenter::{OpenTrial, PANEL_WIDTH, Panel, TrialInput, is_hidden_output};
-#[cfg(feature = "native")]
-pub(crate) use read::has_fading_guidance;
 pub use replay::{Claim, Follower};
 pub use restore::{Restored, revision};
 pub(crate) use student::Owner;
-pub use text::{Language, LessonText, OptionText, PredictionText, StepText};
-pub use translated::TranslatedCourse;
+pub use text::{LessonText, OptionText, PredictionText, StepText};
 
 /// The files of a course, by relative path such as `06-node-failure/en.toml`.
 pub type Sources = BTreeMap<String, String>;
@@ -130,6 +127,27 @@ pub struct Step {
     pub plain: bool,
     /// Questions asked before the step begins.
     pub predictions: Vec<Prediction>,
+    // A replay needs none of the remaining fields, so they can change within a revision.
+    view: Option<Tab>,
+    guidance: Guidance,
+    /// The texts that must be on the screen when the step is done.
+    evidence: Vec<Line>,
+    /// The services whose tasks are meant to fail.
+    failures: Vec<String>,
+    /// Other attempts that must complete the step.
+    valid: Vec<Line>,
+}
+
+/// How a step outside a challenge offers its commands.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Guidance {
+    /// It shows them, and its solution counts as assistance.
+    #[default]
+    Full,
+    /// It shows them, because one of them is new. Its solution is free.
+    New,
+    /// It shows them only on request, which is free.
+    Faded,
 }
 
 /// A condition that must stay true, or stay false, throughout a step.
@@ -193,5 +211,11 @@ impl Lesson {
     /// Finds a step and its index by id.
     pub fn step(&self, id: &str) -> Option<(usize, &Arc<Step>)> {
         self.steps.iter().enumerate().find(|(_, step)| step.id == id)
+    }
+
+    /// Whether it has `guidance = "fading"`.
+    #[cfg(feature = "native")]
+    pub(crate) fn has_fading_guidance(&self) -> bool {
+        self.steps.iter().any(|step| step.guidance != Guidance::Full)
     }
 }

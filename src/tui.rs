@@ -67,4 +67,4 @@ pub use lab::{Lab, TerminalAction};
 pub use sandbox::Sandbox;
 #[cfg(feature = "native")]
 pub(crate) use welcome::SavedItem;
-pub use welcome::{Choice, MenuEntries, MenuItem, Welcome};
+pub use welcome::{MenuEntries, MenuItem, Welcome};

@@ -32,7 +32,6 @@ diagram_heal_host = Restore the host's network links
 diagram_unblock = Unblock the host's ports
 diagram_repair_disk = Repair the disk
 diagram_link_up = Restore the link
-diagram_link_reset = Restore the cluster's own link settings
 
 diagram_isolate = Isolate the host from the network
 diagram_block_overlay = Block the overlay network port

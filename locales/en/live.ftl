@@ -18,8 +18,6 @@ background_help =
     `load` alone lists the loads in the background.
 policy_label_changed = { $first }, then { $current } from { $since }
 live_no_port = Traffic needs a service that publishes a TCP port, such as with `-p 8080:80`.
-live_keys_help = inject a fault / traffic
-live_key_traffic = start or stop traffic
 live_lane_failed = fail { $percent }%
 slide_title = { $number } of { $total }
 slide_preview = In this step: { $sentence }

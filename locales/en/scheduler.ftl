@@ -78,8 +78,6 @@ question_apart_sides = Swarm has no anti-affinity between services. The score ap
 
 ## Two policies over many seeds
 
-seeds_key = run the two policies of the Scheduler view over 30 seeds
-seeds_keys_help = compare / run 30 seeds
 seeds_hint = run { $count } seeds
 seeds_note = One seed. { $key } runs { $count }.
 seeds_title = Comparison over { $count } seeds

@@ -80,6 +80,9 @@ ui_fault_clock = Move the host's clock forward
 ui_fault_disk_full = Fill the disk so that writes fail
 ui_fault_disk_slow = Slow down disk writes, which delays Raft
 ui_fault_crash = Crash a task with exit code 1
+diagram_bad_connection = Add packet loss to all the host's links
+diagram_link_reset = Restore the cluster's own link settings
+diagram_heal_all = Repair every fault
 
 ## Dialogs
 
@@ -255,6 +258,8 @@ ui_key_fork = fork the timeline
 ui_key_mark = add a bookmark
 ui_key_cause = jump to the cause
 ui_key_fault = inject a fault
+live_keys_help = inject a fault / traffic
+seeds_keys_help = compare / run 30 seeds
 ui_key_find = find / next / previous
 ui_key_screenshot = save a screenshot
 ui_key_redraw = redraw the screen
@@ -266,5 +271,4 @@ ui_key_go = jump to the event
 ui_key_filter = filter
 ui_key_copy = copy the name or ID
 ui_key_skip = back / forward 10s
-ui_key_compare = compare branch / policy
 ui_key_quit = quit

@@ -32,7 +32,6 @@ diagram_heal_host = Восстановить сетевые соединения
 diagram_unblock = Открыть порты хоста
 diagram_repair_disk = Восстановить диск
 diagram_link_up = Восстановить канал
-diagram_link_reset = Вернуть обычные настройки каналов
 
 diagram_isolate = Изолировать хост от сети
 diagram_block_overlay = Закрыть порт оверлейной сети

@@ -18,8 +18,6 @@ background_help =
     `load` без аргументов показывает фоновые нагрузки.
 policy_label_changed = { $first }, с { $since } — { $current }
 live_no_port = Для трафика нужен сервис с опубликованным TCP-портом, например `-p 8080:80`.
-live_keys_help = вызвать сбой / трафик
-live_key_traffic = вкл./выкл. трафик
 # At most 10 characters.
 live_lane_failed = { $percent ->
     [100] ошиб. 100%

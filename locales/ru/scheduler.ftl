@@ -78,8 +78,6 @@ question_apart_sides = В Swarm нет anti-affinity между сервисам
 
 ## Две стратегии при разных seed
 
-seeds_key = прогнать две стратегии планировщика с 30 значениями seed
-seeds_keys_help = сравнить / 30 seed
 seeds_hint = { $count } seed
 seeds_note = Один seed. { $key }: { $count } seed.
 seeds_title = Сравнение по { $count } значениям seed

@@ -75,6 +75,9 @@ ui_fault_clock = Перевести часы хоста вперёд
 ui_fault_disk_full = Заполнить диск: запись станет невозможна
 ui_fault_disk_slow = Замедлить запись на диск, а с ней и Raft
 ui_fault_crash = Аварийно завершить задачу с кодом 1
+diagram_bad_connection = Добавить потери на всех каналах хоста
+diagram_link_reset = Вернуть обычные настройки каналов
+diagram_heal_all = Устранить все сбои
 
 ## Dialogs
 
@@ -238,6 +241,8 @@ ui_key_fork = создать ветку истории
 ui_key_mark = добавить закладку
 ui_key_cause = перейти к причине
 ui_key_fault = вызвать сбой
+live_keys_help = вызвать сбой / трафик
+seeds_keys_help = сравнить / 30 seed
 ui_key_find = найти / далее / назад
 ui_key_screenshot = сохранить снимок экрана
 ui_key_redraw = перерисовать экран
@@ -249,5 +254,4 @@ ui_key_go = перейти к событию
 ui_key_filter = фильтр
 ui_key_copy = копировать имя или ID
 ui_key_skip = на 10 с назад / вперёд
-ui_key_compare = сравнить ветки, стратегии
 ui_key_quit = выйти

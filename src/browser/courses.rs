@@ -6,23 +6,24 @@ use super::replies::ListedLesson;
 use crate::i18n::Locale;
 use crate::lesson::grade::Score;
 use crate::lesson::incident::{self, Catalogue};
-use crate::lesson::{Claim, Entry, FileErrors, Lesson, LessonText, Points, Sources, TranslatedCourse};
+use crate::lesson::{Claim, Course, Entry, FileErrors, Lesson, LessonText, Points, Sources};
 use crate::session::Recording;
 use std::cell::OnceCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-struct Course {
+/// A course whose lessons are parsed when they are first needed.
+struct LazyCourse {
     sources: Sources,
     /// The list of lessons, without their content.
-    outline: TranslatedCourse,
+    outline: Course,
     /// For each lesson, the course with only that lesson's content.
-    parsed: Vec<OnceCell<TranslatedCourse>>,
+    parsed: Vec<OnceCell<Course>>,
 }
 
-impl Course {
+impl LazyCourse {
     fn new(sources: Sources) -> Self {
-        let outline = TranslatedCourse::read_part(&[], &sources);
+        let outline = Course::read_part(&[], &sources);
         Self { parsed: vec![OnceCell::new(); outline.lessons.len()], sources, outline }
     }
 
@@ -34,12 +35,12 @@ impl Course {
 /// As on the command line, the user's course takes precedence over the built-in one.
 #[derive(Clone)]
 pub struct Courses {
-    custom: Option<Rc<Course>>,
-    built_in: Rc<Course>,
+    custom: Option<Rc<LazyCourse>>,
+    built_in: Rc<LazyCourse>,
 }
 
 pub struct Found<'a> {
-    course: &'a TranslatedCourse,
+    course: &'a Course,
     pub sources: &'a Sources,
     pub entry: &'a Entry,
     pub lesson: &'a Arc<Lesson>,
@@ -51,7 +52,7 @@ pub struct Found<'a> {
 
 impl Courses {
     pub fn new(built_in: Sources) -> Self {
-        Self { custom: None, built_in: Rc::new(Course::new(built_in)) }
+        Self { custom: None, built_in: Rc::new(LazyCourse::new(built_in)) }
     }
 
     pub fn has_custom(&self) -> bool {
@@ -64,9 +65,9 @@ impl Courses {
             self.custom = None;
             return Ok(String::new());
         };
-        let (course, errors) = TranslatedCourse::read(".", &sources);
+        let (course, errors) = Course::read(".", &sources);
         let errors: String = errors.iter().map(FileErrors::render).collect();
-        let is_broken = |entry: &Entry| entry.lesson.is_none() || course.words(entry, Locale::ENGLISH).is_none();
+        let is_broken = |entry: &Entry| entry.lesson.is_none() || entry.text(Locale::ENGLISH).is_none();
         if course.lessons.iter().all(is_broken) {
             return Err(Problem::new("bad_course", errors));
         }
@@ -74,7 +75,7 @@ impl Courses {
         for entry in course.lessons.iter().filter(|entry| is_broken(entry)) {
             sources.remove(&format!("{}/lesson.toml", entry.folder));
         }
-        self.custom = Some(Rc::new(Course::new(sources)));
+        self.custom = Some(Rc::new(LazyCourse::new(sources)));
         Ok(errors)
     }
 
@@ -90,11 +91,10 @@ impl Courses {
         let custom = self.custom.as_ref().filter(|course| course.outline.find(name).is_some());
         let course = custom.unwrap_or(&self.built_in);
         let (index, listed) = course.outline.find(name)?;
-        let parsed =
-            course.parsed[index].get_or_init(|| TranslatedCourse::read_part(&[&listed.folder], &course.sources));
+        let parsed = course.parsed[index].get_or_init(|| Course::read_part(&[&listed.folder], &course.sources));
         let (entry, later) = parsed.lessons[index..].split_first()?;
         let next = later.iter().find(|next| course.file(next, "lesson").is_some()).map(|next| next.id.as_str());
-        let (lesson, words) = (entry.lesson.as_ref()?, parsed.words(entry, locale)?);
+        let (lesson, words) = (entry.lesson.as_ref()?, entry.text(locale)?);
         Some(Found {
             course: parsed,
             sources: &course.sources,

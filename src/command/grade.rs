@@ -7,7 +7,7 @@ use super::{lesson, output, write};
 use crate::args::GradeArgs;
 use crate::i18n::Locale;
 use crate::lesson::grade::{Attempt, Class, GradeColumn, Outcome, Roster, Skipped, class, marks};
-use crate::lesson::{Sources, TranslatedCourse};
+use crate::lesson::{Course, Sources};
 use crate::session::path::{Access, is_stream, write_atomically};
 use files::Files;
 use std::path::{Path, PathBuf};
@@ -24,7 +24,7 @@ pub fn grade(args: &GradeArgs) -> u8 {
     if args.report.is_none() {
         sources.retain(|path, _| !path.contains('/'));
     }
-    let (course, errors) = TranslatedCourse::read(&course_name, &sources);
+    let (course, errors) = Course::read(&course_name, &sources);
     if course.lessons.is_empty() {
         errors.iter().for_each(|errors| err!("{}", errors.render()));
         return 2;
@@ -99,7 +99,7 @@ fn write_gradebook(
     args: &GradeArgs,
     path: &Path,
     column: &GradeColumn,
-    course: &TranslatedCourse,
+    course: &Course,
     attempts: &[Attempt],
 ) -> Result<Option<PathBuf>, String> {
     let export = column.fill(course, attempts, args.lesson.as_deref(), args.score.unwrap_or_default());
@@ -142,7 +142,7 @@ fn locale(args: &GradeArgs) -> Locale {
 }
 
 /// Writes the CSV, JSON and XML reports. Returns false if one could not be written.
-fn write_results(args: &GradeArgs, course: &TranslatedCourse, attempts: &[Attempt], skipped: &[Skipped]) -> bool {
+fn write_results(args: &GradeArgs, course: &Course, attempts: &[Attempt], skipped: &[Skipped]) -> bool {
     let stdout = PathBuf::from("-");
     let stdout_is_free = ![&args.students, &args.json, &args.junit].into_iter().flatten().any(|path| *path == stdout);
     let outputs = [

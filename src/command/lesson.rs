@@ -3,7 +3,7 @@
 use super::check::lessons::Loaded;
 use super::read_text;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
-use crate::lesson::{Claim, Course, FileErrors, Sources, TranslatedCourse};
+use crate::lesson::{Claim, Course, FileErrors, Sources};
 use crate::session::Recording;
 use std::path::{Path, PathBuf};
 
@@ -122,7 +122,7 @@ pub fn check(folder: &Path, only: Option<&str>) -> u8 {
         unreadable.iter().for_each(|(path, problem)| errln!("{display_path}/{path}: {problem}"));
         return 2;
     }
-    let (course, errors) = TranslatedCourse::read(&display_path, &sources);
+    let (course, errors) = Course::read(&display_path, &sources);
     let is_relevant = |errors: &&FileErrors| match only {
         Some(only) => !errors.path.contains('/') || !is_of_other_lesson(&errors.path, &display_path, only),
         None => true,

@@ -9,7 +9,7 @@ use crate::lesson::progress::{Progress, State};
 use crate::store::{Entry, Group, Listing, Row, Store};
 use crate::tui::config::Config;
 use crate::tui::terminal::Screen;
-use crate::tui::{Choice, Lab, MenuEntries, MenuItem, Sandbox, SavedItem, Welcome};
+use crate::tui::{Lab, MenuEntries, MenuItem, Sandbox, SavedItem, Welcome};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
@@ -32,7 +32,7 @@ pub fn welcome() -> u8 {
         }
         let Some(mut screen) = screen::open() else { return 2 };
         let path = match screen.menu(&menu) {
-            Ok(Some(MenuItem::Open(Choice::File(path)))) if scenarios::is_scenario(&path) => path,
+            Ok(Some(MenuItem::File(path))) if scenarios::is_scenario(&path) => path,
             Ok(Some(item)) => return open(item, screen, config, &store, &saved),
             Ok(None) => return 0,
             Err(error) => return screen::terminal_error(&error),
@@ -48,8 +48,8 @@ pub fn welcome() -> u8 {
 /// Runs an item of the start menu, and returns the exit status.
 fn open(item: MenuItem, screen: Screen, config: Config, store: &Store, saved: &Listing) -> u8 {
     let (sandbox, prepare): (_, fn(&mut Lab)) = match item {
-        MenuItem::Open(Choice::Sandbox) => (Sandbox::Swarm, |_| {}),
-        MenuItem::Open(Choice::Machines) => (Sandbox::Machines, |_| {}),
+        MenuItem::Sandbox => (Sandbox::Swarm, |_| {}),
+        MenuItem::Machines => (Sandbox::Machines, |_| {}),
         MenuItem::Traffic => (Sandbox::Swarm, Lab::start_first_minute),
         // These leave the alternate screen first, so that their errors stay visible.
         MenuItem::PolicyLab => {
@@ -60,11 +60,11 @@ fn open(item: MenuItem, screen: Screen, config: Config, store: &Store, saved: &L
             drop(screen);
             return learn::incident::incident(&IncidentArgs { level: Some(level), ..IncidentArgs::default() });
         }
-        MenuItem::Open(Choice::Lesson(number)) => {
+        MenuItem::Lesson(number) => {
             drop(screen);
             return learn::learn(&LearnArgs { lesson: Some(number.to_string()), ..LearnArgs::default() });
         }
-        MenuItem::Open(Choice::File(path)) => {
+        MenuItem::File(path) => {
             drop(screen);
             let play = || play::play(&PlayArgs { file: Some(path.clone()), ..PlayArgs::default() });
             let is_chosen = |entry: &&Entry| entry.group != Group::Labs && path == Path::new(&store.location(entry));
@@ -82,7 +82,7 @@ fn policy_lab(config: &Config) -> u8 {
         let chosen = screen.menu(&Welcome::questions(config, last.as_deref()));
         drop(screen);
         let path = match chosen {
-            Ok(Some(MenuItem::Open(Choice::File(path)))) => path,
+            Ok(Some(MenuItem::File(path))) => path,
             Ok(Some(_)) => return welcome(),
             Ok(None) => return 0,
             Err(error) => return screen::terminal_error(&error),

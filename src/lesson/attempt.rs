@@ -1,6 +1,6 @@
 //! Starts an attempt at a lesson, or reopens a recorded one to continue or watch it.
 
-use super::translated::Translations;
+use super::translations::Translations;
 use super::{Claim, Entry, Follower, Guide, Lesson, LessonText, Restored, Sources, revision, text};
 use crate::i18n::Locale;
 use crate::session::{Input, Observed, Recording, Timeline};

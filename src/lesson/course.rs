@@ -3,8 +3,8 @@
 //! A listed lesson that has no folder yet is skipped without an error.
 
 use super::read::{check_format, id, lesson, parse_file};
-use super::translated::{Strictness, TranslatedCourse, Translations, by_language, closest};
-use super::{FileErrors, Language, Lesson, LessonText, Problem, Sources, text};
+use super::translations::{Translations, closest};
+use super::{FileErrors, Lesson, LessonText, Problem, Sources, text};
 use crate::docker;
 use crate::i18n::Locale;
 use crate::observe::nearest;
@@ -15,36 +15,47 @@ use crate::shell::syntax::{Command, List};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// A course.
 #[derive(Clone, Debug, Default)]
 pub struct Course {
-    /// The lessons in their order.
     pub lessons: Vec<Entry>,
-    /// The scoring rules.
     pub points: Points,
     /// Common misconceptions, by id.
     pub misconceptions: BTreeMap<String, Misconception>,
     /// Glossary terms, by id.
     pub glossary: BTreeMap<String, Term>,
+    detours: Strictness,
+}
+
+/// The value of `detours` in `course.toml`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Strictness {
+    #[default]
+    Warning,
+    Error,
+    Strict,
 }
 
 /// A lesson's entry in the course.
 #[derive(Clone, Debug)]
 pub struct Entry {
-    /// Its id.
     pub id: String,
     /// Its folder: `06-node-failure`.
     pub folder: String,
     /// The lesson, or `None` if it is missing or invalid.
     pub lesson: Option<Arc<Lesson>>,
     /// Its text in each language.
-    pub words: BTreeMap<Language, Arc<LessonText>>,
+    pub words: Translations<Arc<LessonText>>,
+}
+
+impl Entry {
+    pub fn text(&self, locale: Locale) -> Option<&Arc<LessonText>> {
+        closest(&self.words, locale)
+    }
 }
 
 /// The scoring rules. Wrong predictions score the same as right ones, so that students answer honestly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Points {
-    /// For a step.
     pub step: u32,
     /// For a step whose solution was shown.
     pub assisted: u32,
@@ -61,28 +72,35 @@ impl Default for Points {
 /// A common misconception.
 #[derive(Clone, Debug)]
 pub struct Misconception {
-    /// A statement of the misconception in each language.
-    pub belief: BTreeMap<Language, String>,
+    pub statement: Translations<String>,
 }
 
 /// A glossary term.
 #[derive(Clone, Debug)]
 pub struct Term {
     /// The term in each language.
-    #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "a test compares it with the manual"))]
-    pub name: BTreeMap<Language, String>,
+    pub name: Translations<String>,
     /// Its definition in each language; may be empty.
     #[cfg_attr(not(feature = "internals"), expect(dead_code, reason = "a test compares it with the manual"))]
-    pub about: BTreeMap<Language, String>,
+    pub about: Translations<String>,
     /// Lowercase synonyms that lessons must not use. A trailing `*` matches a prefix.
     pub avoid: Vec<String>,
 }
 
 impl Course {
-    /// Reads a course and returns the errors in each of its files. `folder` is used only in error messages.
-    pub fn read(folder: &str, sources: &Sources) -> (Self, Vec<FileErrors>) {
-        let (translated, errors) = TranslatedCourse::read(folder, sources);
-        (translated.course, errors)
+    /// Whether `swarmlab check` reports the findings of detours as errors instead of warnings.
+    pub fn fails_on_detours(&self) -> bool {
+        self.detours != Strictness::Warning
+    }
+
+    /// Whether it also does so for the advisory findings and for unintended task failures.
+    pub(crate) fn is_strict(&self) -> bool {
+        self.detours == Strictness::Strict
+    }
+
+    /// The statement of a misconception.
+    pub fn misconception(&self, id: &str, locale: Locale) -> Option<&str> {
+        closest(&self.misconceptions.get(id)?.statement, locale).map(String::as_str)
     }
 
     /// Finds a lesson and its index by id, folder name or number.
@@ -97,25 +115,24 @@ impl Course {
         let lessons = self.lessons[..=index].iter().filter_map(|entry| entry.lesson.as_ref());
         lessons.flat_map(|lesson| lesson.commands.iter().cloned()).collect()
     }
-}
 
-impl TranslatedCourse {
     /// Reads a course and returns the errors in each of its files. `folder` is used only in error messages.
     pub fn read(folder: &str, sources: &Sources) -> (Self, Vec<FileErrors>) {
         let folder = folder.trim_end_matches('/');
-        let mut reader =
-            Reader { folder, sources, errors: Vec::new(), glossary: Glossary::new(), texts: BTreeMap::new() };
-        let index = reader.file("course.toml", |file, top| (course(file, top), strictness(file, top)));
-        let (mut course, detours) = index.unwrap_or_default();
-        let beliefs = reader.optional_file("misconceptions.toml", |_, top| tables_by_name(top, languages));
-        course.misconceptions =
-            beliefs.iter().map(|(id, texts)| (id.clone(), Misconception { belief: by_language(texts) })).collect();
-        reader.glossary = reader.optional_file("glossary.toml", glossary);
-        course.glossary = reader.glossary.iter().map(|(id, (term, _))| (id.clone(), term.clone())).collect();
+        let mut reader = Reader { folder, sources, errors: Vec::new() };
+        let index = reader.file("course.toml", |file, top| {
+            let course = course(file, top);
+            Course { detours: strictness(file, top), ..course }
+        });
+        let mut course = index.unwrap_or_default();
+        course.misconceptions = reader.optional_file("misconceptions.toml", |_, top| {
+            tables_by_name(top, |table| Misconception { statement: languages(table) })
+        });
+        course.glossary = reader.optional_file("glossary.toml", glossary);
         for index in 0..course.lessons.len() {
             reader.lesson(&mut course, index);
         }
-        (Self { course, words: reader.texts, misconception_texts: beliefs, detours }, reader.errors)
+        (course, reader.errors)
     }
 
     /// Reads the list of lessons and the content of those in `folders`, which is much quicker than reading every lesson.
@@ -135,8 +152,6 @@ struct Reader<'s> {
     folder: &'s str,
     sources: &'s Sources,
     errors: Vec<FileErrors>,
-    glossary: Glossary,
-    texts: BTreeMap<String, Translations<Arc<LessonText>>>,
 }
 
 impl Reader<'_> {
@@ -164,7 +179,7 @@ impl Reader<'_> {
     }
 
     /// Reads every translation of a lesson. At least one must exist.
-    fn translations(&mut self, folder: &str, lesson: &Lesson) -> Translations<Arc<LessonText>> {
+    fn translations(&mut self, folder: &str, lesson: &Lesson, glossary: &Glossary) -> Translations<Arc<LessonText>> {
         let path = |locale: Locale| format!("{folder}/{}.toml", locale.code());
         let mut locales: Vec<Locale> =
             Locale::all().filter(|locale| self.sources.contains_key(&path(*locale))).collect();
@@ -175,7 +190,7 @@ impl Reader<'_> {
         for locale in locales {
             let Some(text) = self.source(&path(locale)) else { continue };
             let display_path = self.display_path(&path(locale));
-            let mut problems = check_glossary(&text, locale, &self.glossary);
+            let mut problems = check_glossary(&text, locale, glossary);
             if let Some(lesson_text) = self.ok_or_report(text::words(&display_path, &text, lesson, locale)) {
                 // A recording counts hints, and it can be resumed in another language.
                 if let Some((first, reference)) = translations.first_key_value() {
@@ -230,9 +245,7 @@ impl Reader<'_> {
         if !problems.is_empty() {
             self.errors.push(FileErrors::new(&self.display_path(&path), &text, problems));
         }
-        let translations = self.translations(&folder, &lesson);
-        course.lessons[index].words = by_language(&translations);
-        self.texts.insert(entry_id, translations);
+        course.lessons[index].words = self.translations(&folder, &lesson, &course.glossary);
         course.lessons[index].lesson = Some(Arc::new(lesson));
         let untaught = check_introduced(course, index);
         if !untaught.is_empty() {
@@ -316,8 +329,8 @@ fn check_glossary(text: &str, locale: Locale, glossary: &Glossary) -> Vec<Proble
     if lowercase.len() != text.len() {
         return problems;
     }
-    for (term, names) in glossary.values() {
-        let preferred = closest(names, locale).map_or("", String::as_str);
+    for term in glossary.values() {
+        let preferred = closest(&term.name, locale).map_or("", String::as_str);
         for pattern in term.avoid.iter().filter(|word| !word.is_empty()) {
             let word = pattern.trim_end_matches('*');
             for (at, _) in lowercase.match_indices(word) {
@@ -415,8 +428,7 @@ fn tables_by_name<T>(top: &Table, mut read: impl FnMut(&Table) -> T) -> BTreeMap
     out
 }
 
-/// Each term with its name in every locale, by id.
-type Glossary = BTreeMap<String, (Term, Translations<String>)>;
+type Glossary = BTreeMap<String, Term>;
 
 fn glossary(_: &File, top: &Table) -> Glossary {
     tables_by_name(top, |table| {
@@ -427,6 +439,6 @@ fn glossary(_: &File, top: &Table) -> Glossary {
             texts
         });
         let avoid = table.list_of_texts("avoid").into_iter().map(|word| word.text).collect();
-        (Term { name: by_language(&name), about: by_language(&about.unwrap_or_default()), avoid }, name)
+        Term { name, about: about.unwrap_or_default(), avoid }
     })
 }

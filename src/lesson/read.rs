@@ -1,7 +1,7 @@
 //! Parses and statically validates `lesson.toml`, collecting all problems.
 
+use super::Guidance;
 use super::keep::{Item, Keep};
-use super::options::{Guidance, Options, StepOptions};
 use super::{Choice, FORMAT, FileErrors, Lesson, Line, MAX_STEPS, Prediction, Problem, Rule, Step};
 use crate::docker;
 use crate::engine::Duration;
@@ -39,25 +39,7 @@ pub(super) fn parse_file<T>(path: &str, text: &str, read: impl FnOnce(&File, &Ta
 }
 
 pub(super) fn lesson(path: &str, text: &str) -> Result<Lesson, FileErrors> {
-    lesson_with_options(path, text).map(|(lesson, _)| lesson)
-}
-
-/// The options of the steps in a `lesson.toml`. An invalid file has none.
-pub(super) fn options(text: &str) -> Options {
-    lesson_with_options("", text).map(|(_, options)| options).unwrap_or_default()
-}
-
-/// Whether a `lesson.toml` has `guidance = "fading"`.
-#[cfg(feature = "native")]
-pub(crate) fn has_fading_guidance(text: &str) -> bool {
-    options(text).values().any(|step| step.guidance != Guidance::Full)
-}
-
-fn lesson_with_options(path: &str, text: &str) -> Result<(Lesson, Options), FileErrors> {
-    parse_file(path, text, |file, top| {
-        let mut reader = Reader { file, cluster: Cluster::default(), keep: Vec::new(), options: Options::new() };
-        (reader.lesson(path, top), reader.options)
-    })
+    parse_file(path, text, |file, top| Reader { file, cluster: Cluster::default(), keep: Vec::new() }.lesson(path, top))
 }
 
 /// Checks that the `format` key is present and its version is supported.
@@ -99,12 +81,22 @@ pub(super) fn condition_problem(text: &SpannedText, error: ConditionError) -> Pr
     }
 }
 
+/// What a lesson sets for all its steps.
+struct Inherited {
+    view: Option<Tab>,
+    guidance: Guidance,
+    failures: Vec<String>,
+}
+
+fn failures(table: &Table) -> Vec<String> {
+    table.list_of_texts("failures").into_iter().map(|service| service.text).collect()
+}
+
 struct Reader<'f, 'a> {
     file: &'f File<'a>,
     cluster: Cluster,
     /// What every step must preserve.
     keep: Vec<String>,
-    options: Options,
 }
 
 impl Reader<'_, '_> {
@@ -266,18 +258,6 @@ impl Reader<'_, '_> {
         rule.filter(|_| !keep.is_empty())
     }
 
-    /// Reads `view` and `failures`, of the lesson or of a step.
-    fn step_options(&self, table: &Table, inherited: &StepOptions) -> StepOptions {
-        let view = Tab::read(self.file, table);
-        let failures = table.list_of_texts("failures").into_iter().map(|service| service.text);
-        StepOptions {
-            view: view.or(inherited.view),
-            guidance: inherited.guidance,
-            failures: failures.chain(inherited.failures.clone()).collect(),
-            ..StepOptions::default()
-        }
-    }
-
     fn evidence(&self, step: &Table) -> Vec<Line> {
         let mut evidence = Vec::new();
         for text in step.list_of_texts("evidence") {
@@ -295,7 +275,8 @@ impl Reader<'_, '_> {
     }
 
     fn steps(&mut self, top: &Table) -> Vec<Arc<Step>> {
-        let inherited = self.step_options(top, &StepOptions { guidance: self.guidance(top), ..StepOptions::default() });
+        let inherited =
+            Inherited { guidance: self.guidance(top), view: Tab::read(self.file, top), failures: failures(top) };
         let tables = top.tables("step");
         if tables.is_empty() && !top.has("step") {
             top.missing("step", "[[step]] for each step");
@@ -312,20 +293,22 @@ impl Reader<'_, '_> {
                 let problem = Problem::new(id.span, format!("duplicate step id {:?}", id.text));
                 self.file.problem(problem.label("already used"));
             }
-            let mut options = StepOptions { evidence: self.evidence(&table), ..self.step_options(&table, &inherited) };
-            options.valid = self.lines(&table, "valid");
-            if table.bool("new") == Some(true) && options.guidance == Guidance::Faded {
-                options.guidance = Guidance::New;
-            }
-            if let Some(step) = self.step(table, id, &mut prediction_ids) {
-                self.options.insert(step.id.clone(), options);
-                steps.push(Arc::new(step));
-            }
+            steps.extend(self.step(table, id, &inherited, &mut prediction_ids).map(Arc::new));
         }
         steps
     }
 
-    fn step(&self, table: Table, id: Option<SpannedText>, prediction_ids: &mut Vec<String>) -> Option<Step> {
+    fn step(
+        &self,
+        table: Table,
+        id: Option<SpannedText>,
+        inherited: &Inherited,
+        prediction_ids: &mut Vec<String>,
+    ) -> Option<Step> {
+        let (evidence, view, valid) =
+            (self.evidence(&table), Tab::read(self.file, &table), self.lines(&table, "valid"));
+        let is_new = table.bool("new") == Some(true) && inherited.guidance == Guidance::Faded;
+        let failures = [failures(&table), inherited.failures.clone()].concat();
         let check = table.text("check");
         if check.is_none() && !table.has("check") {
             table.missing("check", "check = 'services[\"web\"].running == 6'");
@@ -360,6 +343,11 @@ impl Reader<'_, '_> {
             challenge: table.bool("challenge").unwrap_or(false),
             plain: table.bool("no_hint").unwrap_or(false),
             predictions,
+            view: view.or(inherited.view),
+            guidance: if is_new { Guidance::New } else { inherited.guidance },
+            evidence,
+            failures,
+            valid,
         };
         if step.challenge && !step.suggested.is_empty() {
             let problem = Problem::new(table.span_of("do"), "a challenge step cannot have `do`").label("not allowed");

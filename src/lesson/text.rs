@@ -9,35 +9,6 @@ use crate::scenario::read::{File, Table};
 use crate::scenario::text::SpannedText;
 use std::collections::BTreeMap;
 
-/// A language of the course.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Language {
-    /// English.
-    #[default]
-    En,
-    /// Russian.
-    Ru,
-}
-
-impl Language {
-    /// All languages.
-    pub const ALL: [Self; 2] = [Self::En, Self::Ru];
-
-    /// Its code: `en`.
-    pub fn code(self) -> &'static str {
-        match self {
-            Self::En => "en",
-            Self::Ru => "ru",
-        }
-    }
-
-    /// The language of a code or a locale: `ru`, `ru_RU.UTF-8`.
-    pub fn of(text: &str) -> Option<Self> {
-        let code = text.split(['_', '-', '.', '@']).next().unwrap_or("").to_ascii_lowercase();
-        Self::ALL.into_iter().find(|language| language.code() == code)
-    }
-}
-
 /// The text of a lesson.
 #[derive(Clone, Debug, Default)]
 pub struct LessonText {
@@ -289,8 +260,7 @@ impl Reader<'_, '_> {
         }
         let cyrillic =
             text.text.chars().any(|c| ('а'..='я').contains(&c.to_ascii_lowercase()) || ('А'..='Я').contains(&c));
-        let expected = Language::of(self.locale.code());
-        if expected.is_some_and(|language| cyrillic != (language == Language::Ru))
+        if matches!((self.locale.code(), cyrillic), ("en", true) | ("ru", false))
             && text.text.split_whitespace().count() > 4
         {
             let language = if cyrillic { "English" } else { "Russian" };

@@ -33,12 +33,12 @@ const QUOTED_LINES: usize = 8;
 /// Plays a lesson and returns its problems.
 #[cfg(feature = "internals")]
 pub fn validate(lesson: &Arc<Lesson>) -> Vec<Problem> {
-    validate_and_watch(lesson, "").0
+    validate_and_watch(lesson).0
 }
 
-/// Also returns the task failures that the solutions do not intend. `source` is the text of `lesson.toml`.
-pub(crate) fn validate_and_watch(lesson: &Arc<Lesson>, source: &str) -> (Vec<Problem>, Vec<Problem>) {
-    let mut failures = Failures::new(source);
+/// Also returns the task failures that the solutions do not intend.
+pub(crate) fn validate_and_watch(lesson: &Arc<Lesson>) -> (Vec<Problem>, Vec<Problem>) {
+    let mut failures = Failures::default();
     let mut problems = play(lesson, None, true, &mut failures);
     for seed in seeds(lesson).skip(1) {
         // Stop at the first seed that fails.

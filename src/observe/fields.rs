@@ -110,7 +110,7 @@ const PORT: Object = Object {
     ],
 };
 
-/// The field of a service that is read from the hosts. [`super::Service`] is released and lacks it, so conditions compute it.
+/// A field of a service that is read from all hosts, so conditions compute it only when they need it.
 pub(crate) const LIVE: &str = "live";
 /// The other field that conditions compute.
 pub(crate) const RELEASE: &str = "release";

@@ -18,7 +18,7 @@ use crate::swarm::daemon::engine::Container;
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::object::{Availability, Id, PortConfig, Service};
-use crate::swarm::requests::RequestDetails;
+use crate::swarm::requests::HttpRequest;
 use crate::swarm::requests::criterion::{Criterion, FIRST_ERROR_STATUS};
 use crate::swarm::store::State;
 use crate::swarm::world::swarms::Swarm;
@@ -61,9 +61,9 @@ impl Target {
         }
     }
 
-    fn request(&self, criterion: Criterion) -> Arc<RequestDetails> {
+    fn request(&self, criterion: Criterion) -> Arc<HttpRequest> {
         let proxy_path = Some(self.path.clone());
-        Arc::new(RequestDetails {
+        Arc::new(HttpRequest {
             host: self.host.clone(),
             tls: self.gets_tls.then_some(true),
             proxy_path,
@@ -116,7 +116,7 @@ impl DoubtfulReply {
     fn of(probe: &Probe, reply: &ProbeReply, is_guess: bool) -> Option<Self> {
         let status = reply.status?;
         let is_in_doubt = if is_guess { status >= FIRST_ERROR_STATUS } else { reply.has_failed() };
-        is_in_doubt.then(|| Self { status, path: probe.details.proxy_path.clone().unwrap_or("/".into()), is_guess })
+        is_in_doubt.then(|| Self { status, path: probe.request.proxy_path.clone().unwrap_or("/".into()), is_guess })
     }
 }
 
@@ -253,7 +253,7 @@ impl<'a> Survey<'a> {
         let mut routes = Vec::new();
         for target in probes::targets(port, &[(host, container)]) {
             let probe =
-                Probe { from, to: (address, port), entry: None, details: target.request(Criterion::ServiceWorks) };
+                Probe { from, to: (address, port), entry: None, request: target.request(Criterion::ServiceWorks) };
             routes.push(self.route(service, None, target, vec![probe]));
         }
         routes
@@ -268,8 +268,8 @@ impl<'a> Survey<'a> {
     /// route's own probes, because the path of a load also reaches the files of a backend.
     pub(crate) fn statuses_of_load(&mut self, route: &RouteStatus) -> BTreeSet<u16> {
         let target = if route.published.is_some() { route.target.clone() } else { Target::root(route.target.port) };
-        let details = target.request(Criterion::NoError);
-        let probes = route.probes.iter().map(|probe| Probe { details: details.clone(), ..probe.clone() });
+        let request = target.request(Criterion::NoError);
+        let probes = route.probes.iter().map(|probe| Probe { request: request.clone(), ..probe.clone() });
         probes.filter_map(|probe| self.prober.send(&probe).status).collect()
     }
 

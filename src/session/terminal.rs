@@ -181,7 +181,7 @@ pub(super) enum Process {
     Browser {
         client: ClientId,
         to: (Ipv4Addr, u16),
-        http_request: (Arc<requests::HttpRequest>, Arc<requests::RequestDetails>),
+        http_request: Arc<requests::HttpRequest>,
         times: u32,
         failed: bool,
     },

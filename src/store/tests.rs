@@ -6,7 +6,7 @@ use super::history::continues;
 use super::*;
 use crate::engine::Duration;
 use crate::i18n::Locale;
-use crate::lesson::{Attempt, Course, LessonPresenter, Sources, TranslatedCourse};
+use crate::lesson::{Attempt, Course, LessonPresenter, Sources};
 use crate::net::HostId;
 use crate::session::{Session, Timeline};
 use crate::swarm::world::WorldConfig;
@@ -124,7 +124,7 @@ impl Disk for MemoryDisk {
 
 /// The course, and the grader's results so far.
 struct School {
-    course: TranslatedCourse,
+    course: Course,
     sources: Sources,
     grades: RefCell<BTreeMap<String, Option<Score>>>,
 }
@@ -140,7 +140,7 @@ impl School {
             ("02-more/en.toml", TEXT_FILE),
         ];
         let sources: Sources = files.into_iter().map(|(path, text)| (path.into(), text.into())).collect();
-        let (course, errors) = TranslatedCourse::read("lessons", &sources);
+        let (course, errors) = Course::read("lessons", &sources);
         assert!(course.lessons[0].lesson.is_some(), "{}", errors[0].render());
         Rc::new(Self { course, sources, grades: RefCell::default() })
     }
@@ -159,7 +159,7 @@ impl School {
             Some(recording) => Attempt::reopen(recording, entry, &self.sources, locale).unwrap(),
             None => Attempt::start(entry.lesson.as_ref().unwrap(), Some(seed(lesson)), Some("s1"), None).unwrap(),
         };
-        let words = self.course.words(entry, locale).unwrap().clone();
+        let words = entry.text(locale).unwrap().clone();
         (attempt.timeline, LessonPresenter::new(attempt.guide, words, locale, 1))
     }
 }

@@ -23,23 +23,10 @@ use criterion::Criterion;
 /// An HTTP request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HttpRequest {
-    /// The method, such as `GET`.
     pub method: &'static str,
-    /// The path, such as `/`.
     pub path: String,
     /// The `User-Agent` header.
     pub agent: &'static str,
-}
-
-impl Default for HttpRequest {
-    fn default() -> Self {
-        Self { method: "GET", path: "/".into(), agent: "-" }
-    }
-}
-
-/// The parts of a request that the released [`HttpRequest`] has no fields for.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct RequestDetails {
     /// The `Host` header. The default is the server's address.
     pub host: Option<String>,
     /// Other headers, with lowercase names.
@@ -52,10 +39,28 @@ pub(crate) struct RequestDetails {
     pub proxy_path: Option<String>,
     /// The client sends no TCP keepalives, although its program usually does.
     pub no_keepalive: bool,
-    pub criterion: Criterion,
+    pub(crate) criterion: Criterion,
 }
 
-impl RequestDetails {
+impl Default for HttpRequest {
+    fn default() -> Self {
+        let (host, headers, tls, native, proxy_path, no_keepalive, criterion) = Default::default();
+        Self {
+            method: "GET",
+            path: "/".into(),
+            agent: "-",
+            host,
+            headers,
+            tls,
+            native,
+            proxy_path,
+            no_keepalive,
+            criterion,
+        }
+    }
+}
+
+impl HttpRequest {
     /// A request for a URL's host and port.
     pub(crate) fn for_host(host: &str, port: u16, tls: Option<bool>) -> Self {
         let default_port = if tls == Some(true) { 443 } else { 80 };
@@ -71,9 +76,9 @@ impl RequestDetails {
         }
     }
 
-    /// The request of a load or a probe that has these details.
-    pub(crate) fn http_request(&self) -> HttpRequest {
-        HttpRequest { path: self.server_path().to_owned(), ..HttpRequest::default() }
+    /// This request as a load or a probe sends it.
+    pub(crate) fn as_probe(&self) -> Self {
+        Self { method: "GET", path: self.server_path().to_owned(), agent: "-", ..self.clone() }
     }
 
     /// Adds a header that is given as `Name: value`.

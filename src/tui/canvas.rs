@@ -231,7 +231,7 @@ impl<'a> Canvas<'a> {
         if area.width < 2 || area.height < 2 {
             return Rect { width: 0, height: 0, ..area };
         }
-        let border = if double { &self.theme.symbols().double_border } else { &self.theme.glyphs.border };
+        let border = if double { &self.theme.glyphs.double_border } else { &self.theme.glyphs.border };
         let [horizontal, vertical, corners @ ..] = border;
         let (right, bottom, style) = (area.right() - 1, area.bottom() - 1, self.theme.style(role));
         for x in area.x + 1..right {

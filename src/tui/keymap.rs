@@ -8,7 +8,6 @@ use super::canvas::Direction;
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
 use super::messages::Messages;
 use super::view::SCHEDULER;
-use crate::i18n::t;
 use std::collections::BTreeMap;
 
 /// What a key does.
@@ -58,12 +57,16 @@ pub enum Action {
     Fork,
     /// Shows another branch beside the current one.
     Compare,
+    /// Runs the two sides of a comparison over many seeds.
+    Seeds,
     /// Bookmarks the viewed time.
     Mark,
     /// Seeks to the cause of the selected item.
     Cause,
     /// Opens the fault menu.
     Faults,
+    /// Starts or stops traffic.
+    Traffic,
     /// Searches for an item by name.
     Find,
     /// Selects the next match.
@@ -110,12 +113,6 @@ impl Action {
         )
     }
 }
-
-/// The key of the traffic switch. [`Action`] is released, so the keymap cannot hold it.
-pub(super) const TRAFFIC_KEY: &str = "T";
-
-/// The key that runs two policies over many seeds. Like [`TRAFFIC_KEY`], it has no action.
-pub(super) const SEEDS_KEY: &str = "S";
 
 /// A section of the key help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -201,7 +198,7 @@ pub const KEYS: &[Binding] = &[
     binding(Group::Move, &[("open", Action::Open, &["enter"])], |m| m.key_open),
     binding(Group::Move, &[("cause", Action::Cause, &["c"])], |m| m.key_cause),
     binding(Group::Move, &[("go", Action::Go, &["t"])], |m| m.key_go),
-    binding(Group::Move, &[("faults", Action::Faults, &["f"])], |m| m.key_fault),
+    binding(Group::Move, &[("faults", Action::Faults, &["f"]), ("traffic", Action::Traffic, &["T"])], |m| m.key_fault),
     binding(
         Group::Move,
         &[
@@ -229,7 +226,7 @@ pub const KEYS: &[Binding] = &[
     binding(Group::Time, &[("now", Action::Now, &["end"])], |m| m.key_now),
     binding(Group::Time, &[("undo", Action::Undo, &["u"])], |m| m.key_undo),
     binding(Group::Time, &[("fork", Action::Fork, &["F"])], |m| m.key_fork),
-    binding(Group::Time, &[("compare", Action::Compare, &["="])], |m| m.key_compare),
+    binding(Group::Time, &[("compare", Action::Compare, &["="]), ("seeds", Action::Seeds, &["S"])], |m| m.key_compare),
     binding(Group::Time, &[("mark", Action::Mark, &["m"])], |m| m.key_mark),
 ];
 
@@ -243,10 +240,6 @@ pub fn documentation(messages: &Messages) -> String {
         let names: Vec<String> = binding.actions.iter().map(|(name, ..)| format!("`{name}`")).collect();
         let keys = Keymap::default().shown(binding).replace('|', "\\|");
         out += &format!("| `{keys}` | {} | {} |\n", (binding.about)(messages), names.join(" "));
-    }
-    for (key, about) in [(TRAFFIC_KEY, t!(live_key_traffic)), (SEEDS_KEY, t!(seeds_key))] {
-        out +=
-            &format!("| `{key}` | {} | None; binding this key to an action overrides it |\n", messages.render(&about));
     }
     out
 }
@@ -274,8 +267,9 @@ impl Keymap {
     pub fn with(changes: &BTreeMap<String, Vec<String>>) -> Result<Self, Vec<String>> {
         let (mut map, mut problems) = (Self::default(), Vec::new());
         let table: Vec<&ActionEntry> = KEYS.iter().flat_map(|binding| binding.actions).collect();
-        // A configuration written before the Scheduler view existed may use its key for something else.
-        for (_, keys) in map.keys.iter_mut().filter(|(action, _)| *action == Action::View(SCHEDULER)) {
+        // A stored configuration may predate these actions, and use their keys for something else.
+        let later = [Action::View(SCHEDULER), Action::Traffic, Action::Seeds];
+        for (_, keys) in map.keys.iter_mut().filter(|(action, _)| later.contains(action)) {
             keys.retain(|key| !changes.values().flatten().any(|taken| taken == key));
         }
         for (action_name, keys) in changes {

@@ -312,6 +312,7 @@ impl Lab {
 
     /// The read-only context for drawing views.
     pub(super) fn view_context(&self) -> ViewContext<'_> {
-        self.views.context(&self.timeline, self.labels, self.focus == Focus::View)
+        let cx = super::pane::views::Context { labels: self.labels, keymap: &self.keymap, timeline: &self.timeline };
+        self.views.context(cx, self.focus == Focus::View)
     }
 }

@@ -3,7 +3,6 @@
 //! Messages with arguments, and all new messages, are built with `t!` and displayed with `Messages::render`.
 
 use crate::i18n::{Locale, Text, locale_index, signature};
-use crate::lesson::Language;
 use std::sync::LazyLock;
 
 /// Declares `Messages` and its constructor from a list of `field = message id`.
@@ -17,16 +16,15 @@ macro_rules! labels {
         /// The labels of one locale. `{}` stands for an argument.
         #[derive(Debug, PartialEq, Eq)]
         pub struct Messages {
-            /// The course language that goes with these labels. See also [`Messages::locale`].
-            pub language: Language,
+            locale: Locale,
             $(
                 #[doc = concat!("The text of `", stringify!($ids), "`.")]
                 pub $field: labels!(@type $($type)?),
             )*
         }
 
-        const fn compile(language: Language, index: usize) -> Messages {
-            Messages { language, $($field: labels!(@value index $ids),)* }
+        const fn compile(locale: Locale, index: usize) -> Messages {
+            Messages { locale, $($field: labels!(@value index $ids),)* }
         }
     };
 }
@@ -80,10 +78,11 @@ labels! {
     marked = ui_marked,
     faults = ui_faults,
     faults_keys = ui_faults_keys,
-    fault_about: [&'static str; 16] = [
+    fault_about: [&'static str; 19] = [
         ui_fault_kill, ui_fault_boot, ui_fault_kill_daemon, ui_fault_stop, ui_fault_pause, ui_fault_resume,
         ui_fault_partition, ui_fault_cut, ui_fault_heal, ui_fault_latency, ui_fault_loss, ui_fault_block,
-        ui_fault_clock, ui_fault_disk_full, ui_fault_disk_slow, ui_fault_crash
+        ui_fault_clock, ui_fault_disk_full, ui_fault_disk_slow, ui_fault_crash, diagram_bad_connection,
+        diagram_link_reset, diagram_heal_all
     ],
     text_keys = ui_dialog_keys,
     more_lines = ui_more_lines,
@@ -215,7 +214,7 @@ labels! {
     key_fork = ui_key_fork,
     key_mark = ui_key_mark,
     key_cause = ui_key_cause,
-    key_fault = ui_key_fault,
+    key_fault = live_keys_help,
     key_find = ui_key_find,
     key_picture = ui_key_screenshot,
     key_redraw = ui_key_redraw,
@@ -227,17 +226,17 @@ labels! {
     key_filter = ui_key_filter,
     key_copy = ui_key_copy,
     key_far = ui_key_skip,
-    key_compare = ui_key_compare,
+    key_compare = seeds_keys_help,
     key_quit = ui_key_quit,
 }
 
 /// The English labels.
-pub const ENGLISH: Messages = compile(Language::En, locale_index::EN);
+pub const ENGLISH: Messages = compile(Locale::ENGLISH, locale_index::EN);
 
-static LOCALES: LazyLock<Vec<(Locale, Messages)>> = LazyLock::new(|| {
+static LOCALES: LazyLock<Vec<Messages>> = LazyLock::new(|| {
     let labels = |locale: Locale| {
         let index = locale_index::CODES.iter().position(|code| *code == locale.code())?;
-        Some((locale, compile(Language::of(locale.code()).unwrap_or_default(), index)))
+        Some(compile(locale, index))
     };
     Locale::all().filter_map(labels).collect()
 });
@@ -245,15 +244,12 @@ static LOCALES: LazyLock<Vec<(Locale, Messages)>> = LazyLock::new(|| {
 impl Messages {
     /// The labels of any locale in `locales/`.
     pub fn for_locale(locale: Locale) -> &'static Self {
-        LOCALES.iter().find(|(candidate, _)| *candidate == locale).map_or(&ENGLISH, |(_, labels)| labels)
+        LOCALES.iter().find(|labels| labels.locale == locale).unwrap_or(&ENGLISH)
     }
 
     /// The locale in which a UI with these labels shows all other text.
     pub fn locale(&self) -> Locale {
-        // Callers can construct this struct, so it cannot gain a field. The built-in tables are recognised by address
-        // instead.
-        let built_in = LOCALES.iter().find(|(_, labels)| std::ptr::eq(labels, self)).map(|(locale, _)| *locale);
-        built_in.or_else(|| Locale::find(self.language.code())).unwrap_or_default()
+        self.locale
     }
 
     /// Renders a message in the locale of these labels.

@@ -106,6 +106,20 @@ pub struct Glyphs {
     pub done: &'static str,
     /// Borders: horizontal, vertical, then the corners clockwise from the top left.
     pub border: [&'static str; 6],
+    /// In the order of [`Self::border`].
+    pub double_border: [&'static str; 6],
+    /// Where a link leaves a single border, and a double one.
+    pub port: [&'static str; 2],
+    /// Messages flowing to the right, and to the left.
+    pub flow: [&'static str; 2],
+    /// More items above, and below.
+    pub scroll: [&'static str; 2],
+    /// The boundary between network partitions.
+    pub wall: &'static str,
+    pub heartbeat: &'static str,
+    /// Where a branch leaves a vertical line to the right.
+    pub branch: &'static str,
+    pub crossing: &'static str,
 }
 
 /// Glyphs for UTF-8 terminals.
@@ -125,6 +139,14 @@ pub const UNICODE: Glyphs = Glyphs {
     mended: "↻",
     done: "✓",
     border: ["─", "│", "┌", "┐", "┘", "└"],
+    double_border: ["═", "║", "╔", "╗", "╝", "╚"],
+    port: ["┬", "╤"],
+    flow: ["►", "◄"],
+    scroll: ["↑", "↓"],
+    wall: "╳",
+    heartbeat: "♥",
+    branch: "├",
+    crossing: "┼",
 };
 
 /// Glyphs for ASCII-only terminals.
@@ -144,38 +166,6 @@ pub const ASCII: Glyphs = Glyphs {
     mended: "+",
     done: "v",
     border: ["-", "|", "+", "+", "+", "+"],
-};
-
-/// The symbols of the diagrams, each one column wide. They extend [`Glyphs`], whose fields are fixed by the public API.
-pub(super) struct Symbols {
-    /// In the order of [`Glyphs::border`].
-    pub double_border: [&'static str; 6],
-    /// Where a link leaves a single border, and a double one.
-    pub port: [&'static str; 2],
-    /// Messages flowing to the right, and to the left.
-    pub flow: [&'static str; 2],
-    /// More items above, and below.
-    pub scroll: [&'static str; 2],
-    /// The boundary between network partitions.
-    pub wall: &'static str,
-    pub heartbeat: &'static str,
-    /// Where a branch leaves a vertical line to the right.
-    pub branch: &'static str,
-    pub crossing: &'static str,
-}
-
-const UNICODE_SYMBOLS: Symbols = Symbols {
-    double_border: ["═", "║", "╔", "╗", "╝", "╚"],
-    port: ["┬", "╤"],
-    flow: ["►", "◄"],
-    scroll: ["↑", "↓"],
-    wall: "╳",
-    heartbeat: "♥",
-    branch: "├",
-    crossing: "┼",
-};
-
-const ASCII_SYMBOLS: Symbols = Symbols {
     double_border: ["=", "|", "#", "#", "#", "#"],
     port: ["+", "+"],
     flow: [">", "<"],
@@ -247,10 +237,6 @@ impl Theme {
 
     pub(super) fn is_ascii(&self) -> bool {
         self.glyphs.border[0].is_ascii()
-    }
-
-    pub(super) fn symbols(&self) -> &'static Symbols {
-        if self.is_ascii() { &ASCII_SYMBOLS } else { &UNICODE_SYMBOLS }
     }
 
     /// The colour of the n-th service. Red is reserved for failures.

@@ -12,6 +12,7 @@ use super::branch::ComparedBranch;
 use super::canvas::{Canvas, Subject};
 use super::filter::Filter;
 use super::history::EventHistory;
+use super::keymap::Keymap;
 use super::layout::Rows;
 use super::messages::Messages;
 use super::snapshot::ClusterSnapshot;
@@ -29,8 +30,8 @@ pub(super) use raft::{RaftLogs, election_summary};
 /// The read-only context from which a view is drawn.
 #[derive(Clone, Copy)]
 pub struct ViewContext<'a> {
-    /// The labels.
     pub words: &'a Messages,
+    pub keymap: &'a Keymap,
     /// The reported and actual state at the viewed time.
     pub picture: &'a ClusterSnapshot,
     /// The world at the viewed time, for data that the snapshot lacks.

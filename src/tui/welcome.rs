@@ -12,7 +12,7 @@ use super::canvas::{Canvas, Direction, DrawResult, Subject, fitting};
 use super::config::Config;
 use super::experiment::SEEDS;
 use super::input::{KeyCode, KeyEvent, KeyModifiers};
-use super::keymap::{self, Action, Keymap, SEEDS_KEY};
+use super::keymap::{self, Action, Keymap};
 use super::messages::Messages;
 use super::questions::Question;
 use super::search::matches;
@@ -27,9 +27,9 @@ use std::ops::ControlFlow::{self, Break, Continue};
 use std::path::{Path, PathBuf};
 use unicode_width::UnicodeWidthStr;
 
-/// A lab that can be opened.
+/// An item of the start menu.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Choice {
+pub enum MenuItem {
     /// A new swarm of three managers and three workers.
     Sandbox,
     /// New hosts that are not in a swarm.
@@ -38,14 +38,6 @@ pub enum Choice {
     File(PathBuf),
     /// A lesson, by its number from 1.
     Lesson(usize),
-}
-
-/// An item of the start menu.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum MenuItem {
-    /// A new lab, a file or a lesson.
-    Open(Choice),
     /// The questions about scheduling policies.
     PolicyLab,
     /// A generated incident of this level.
@@ -120,7 +112,7 @@ const SHORT_HEIGHT: u16 = 14;
 const PAGE: usize = 10;
 
 fn file(path: impl Into<PathBuf>) -> MenuItem {
-    MenuItem::Open(Choice::File(path.into()))
+    MenuItem::File(path.into())
 }
 
 fn stem(path: &Path) -> String {
@@ -132,14 +124,14 @@ impl Welcome {
     pub fn new(config: &Config, given: MenuEntries) -> Self {
         let labels = config.words;
         let mut menu = Self::empty(config, Page::Start);
-        menu.add(Section::Try, MenuItem::Open(Choice::Sandbox), labels.sandbox, "");
-        menu.add(Section::Try, MenuItem::Open(Choice::Machines), labels.machines, "");
+        menu.add(Section::Try, MenuItem::Sandbox, labels.sandbox, "");
+        menu.add(Section::Try, MenuItem::Machines, labels.machines, "");
         menu.add(Section::Try, MenuItem::PolicyLab, t!(scheduler_menu), "");
         if let Some(path) = given.last {
             menu.add(Section::More, file(path), labels.last_lab, "");
         }
         for (number, title) in given.lessons {
-            menu.add(Section::Lessons, MenuItem::Open(Choice::Lesson(number)), format!("{number:>2} {title}"), "");
+            menu.add(Section::Lessons, MenuItem::Lesson(number), format!("{number:>2} {title}"), "");
         }
         for path in &given.recordings {
             menu.add(Section::Recordings, file(path), stem(path), "");
@@ -189,7 +181,7 @@ impl Welcome {
             Page::Start => (self.labels.welcome.into(), self.labels.about.into(), [t!(menu_keys), t!(menu_keys_short)]),
             Page::List(list) => (list.title(), list.about(), [t!(menu_list_keys), t!(question_keys)]),
             Page::Questions => {
-                let about = t!(question_about, key = SEEDS_KEY, count = SEEDS.count());
+                let about = t!(question_about, key = self.keymap.key_of(Action::Seeds), count = SEEDS.count());
                 (t!(scheduler_menu), about, [t!(question_keys), t!(question_keys)])
             }
         }
@@ -392,7 +384,7 @@ impl Welcome {
             canvas.subject(row(list, number), subject(*index));
         }
         let hidden = |rows: &[(usize, bool)]| rows.iter().filter(|(_, is_heading)| !is_heading).count();
-        let [up, down] = self.theme.symbols().scroll;
+        let [up, down] = self.theme.glyphs.scroll;
         let (above, beneath) = (hidden(&rows[..first]), hidden(&rows[end..]));
         for (arrow, count, y) in [(up, above, list.y.saturating_sub(1)), (down, beneath, list.bottom())] {
             if count > 0 {

@@ -4,10 +4,7 @@ use crate::command::workers::{INTERRUPTED, Next, Workers};
 use crate::i18n::Locale;
 use crate::lesson::trial::variants::{VariantReport, try_variants};
 use crate::lesson::trial::{DetourReport, Finding, Scope, try_detours, validate_and_watch};
-use crate::lesson::{
-    Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Problem, Sources, TranslatedCourse, answer,
-    has_fading_guidance,
-};
+use crate::lesson::{Course, Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Problem, Sources, answer};
 use crate::tui::evidence;
 use std::sync::Arc;
 
@@ -16,7 +13,7 @@ type Played = Result<(DetourReport, VariantReport, Vec<Problem>), Vec<Problem>>;
 
 /// A course whose files have been read.
 pub struct Loaded<'a> {
-    pub course: &'a TranslatedCourse,
+    pub course: &'a Course,
     /// Its folder, as the user named it.
     pub path: &'a str,
     pub sources: &'a Sources,
@@ -62,16 +59,16 @@ impl Loaded<'_> {
             Guide::open(lesson, None, None).map_err(|error| vec![Problem::new((0, 0), error)])?;
             return Ok(Default::default());
         }
-        let (problems, failures) = validate_and_watch(lesson, self.source(entry));
+        let (problems, failures) = validate_and_watch(lesson);
         if !problems.is_empty() {
             return Err(problems);
         }
         self.check_evidence(entry, lesson)?;
-        Ok((try_detours(lesson, &self.texts(entry)), try_variants(lesson, self.source(entry)), failures))
+        Ok((try_detours(lesson, &self.texts(entry)), try_variants(lesson), failures))
     }
 
     fn texts<'a>(&'a self, entry: &'a Entry) -> Vec<&'a LessonText> {
-        Locale::all().filter_map(|locale| self.course.words(entry, locale)).map(|text| &**text).collect()
+        Locale::all().filter_map(|locale| entry.text(locale)).map(|text| &**text).collect()
     }
 
     /// Plays a lesson that declares evidence in each language and terminal size. A step is reported once.
@@ -79,7 +76,7 @@ impl Loaded<'_> {
         let (timeline, guide) = Guide::open(lesson, None, None).map_err(|error| vec![Problem::new((0, 0), error)])?;
         let mut problems = Vec::new();
         for locale in Locale::all() {
-            let Some(words) = self.course.words(entry, locale) else { continue };
+            let Some(words) = entry.text(locale) else { continue };
             let mut presenter = LessonPresenter::new(guide.clone(), words.clone(), locale, 1);
             presenter.read_course_files(entry, self.sources);
             if presenter.has_evidence() {
@@ -103,7 +100,7 @@ impl Loaded<'_> {
             }
         };
         let is_strict = self.course.is_strict();
-        let is_fading = is_strict && has_fading_guidance(source);
+        let is_fading = is_strict && entry.lesson.as_ref().is_some_and(|lesson| lesson.has_fading_guidance());
         let is_error = |finding: &Finding| match finding.scope {
             Scope::Basic => is_strict || self.course.fails_on_detours(),
             Scope::Strict => is_strict,

@@ -3,9 +3,7 @@
 use crate::command::{lesson, saving};
 use crate::i18n::Locale;
 use crate::lesson::progress::State;
-use crate::lesson::{
-    Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Notice, Points, Sources, TranslatedCourse,
-};
+use crate::lesson::{Course, Entry, FileErrors, Guide, Lesson, LessonPresenter, LessonText, Notice, Points, Sources};
 use std::io::{BufRead, IsTerminal};
 use std::sync::Arc;
 
@@ -36,7 +34,7 @@ impl Selected {
             .ok_or_else(|| format!("unknown lesson {name:?}; run `swarmlab learn` to list the lessons"))?;
         let lesson_errors = errors.iter().filter(|errors| errors.path.contains(&entry.folder));
         let lesson_errors: String = lesson_errors.map(FileErrors::render).collect();
-        let (Some(lesson), Some(words)) = (entry.lesson.clone(), course.words(entry, locale).cloned()) else {
+        let (Some(lesson), Some(words)) = (entry.lesson.clone(), entry.text(locale).cloned()) else {
             return Err(format!(
                 "{lesson_errors}cannot open {display_name}/{}: its files are missing or invalid",
                 entry.folder
@@ -68,17 +66,17 @@ impl Selected {
 }
 
 /// The built-in course with the content of one lesson. The others are known to be valid.
-fn read_built_in(name: &str, sources: &Sources) -> TranslatedCourse {
-    let outline = TranslatedCourse::read_part(&[], sources);
+fn read_built_in(name: &str, sources: &Sources) -> Course {
+    let outline = Course::read_part(&[], sources);
     match outline.find(name) {
-        Some((_, entry)) => TranslatedCourse::read_part(&[&entry.folder], sources),
+        Some((_, entry)) => Course::read_part(&[&entry.folder], sources),
         None => outline,
     }
 }
 
 /// Reads a course. Errors are fatal only if they leave no lesson list.
-fn read(display_name: &str, sources: &Sources) -> Result<(TranslatedCourse, Vec<FileErrors>), String> {
-    let (course, errors) = TranslatedCourse::read(display_name, sources);
+fn read(display_name: &str, sources: &Sources) -> Result<(Course, Vec<FileErrors>), String> {
+    let (course, errors) = Course::read(display_name, sources);
     match errors.first() {
         Some(errors) if course.lessons.is_empty() => Err(errors.render()),
         _ => Ok((course, errors)),
@@ -118,7 +116,7 @@ pub fn choose(student: Option<&str>, locale: Locale) -> Result<Option<String>, S
     outln!("{}\n", Notice::List.render(locale));
     let mut listed = Vec::new();
     for (number, entry) in (1..).zip(&course.lessons) {
-        let (Some(lesson), Some(words)) = (&entry.lesson, course.words(entry, locale)) else { continue };
+        let (Some(lesson), Some(words)) = (&entry.lesson, entry.text(locale)) else { continue };
         let (state, outdated) = progress.of(lesson);
         let row = format!("{number:>3}  {:<44} {}", words.title, Notice::Progress(state, outdated).render(locale));
         outln!("{}", row.trim_end());

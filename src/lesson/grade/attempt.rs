@@ -7,7 +7,7 @@ use crate::engine::work;
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::attempt::archived_texts;
 use crate::lesson::incident::Request;
-use crate::lesson::translated::closest;
+use crate::lesson::translations::closest;
 use crate::lesson::{
     Claim, Course, Flow, Guide, Lesson, LessonPresenter, LessonText, Phase, Restored, Rule, Sources, revision, student,
 };
@@ -221,7 +221,7 @@ impl<'a> Grader<'a> {
         let (_, entry) = self.course.find(&lesson.id)?;
         let mut texts = archived_texts(entry, self.sources, lesson);
         if texts.is_empty() {
-            texts.extend(entry.words.iter().map(|(language, text)| ((*language).into(), text.clone())));
+            texts.clone_from(&entry.words);
         }
         closest(&texts, self.locale).cloned()
     }

@@ -5,7 +5,7 @@ use super::gradebook::{Gradebook, Submission};
 use super::trials::StepTrials;
 use super::{Attempt, Challenges, Grade, Outcome};
 use crate::i18n::{Locale, Text, t};
-use crate::lesson::{LessonText, TranslatedCourse};
+use crate::lesson::{Course, LessonText};
 use crate::markup;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const NAME_BYTES: usize = 100;
 
 /// The whole report as pairs of file name and HTML: `class.html`, then one page per attempt.
-pub fn pages(course: &TranslatedCourse, attempts: &[Attempt], locale: Locale) -> Vec<(String, String)> {
+pub fn pages(course: &Course, attempts: &[Attempt], locale: Locale) -> Vec<(String, String)> {
     let report = Report { course, locale };
     let students = file_names(attempts).into_iter().zip(attempts.iter().map(|attempt| report.student(attempt)));
     [("class.html".to_owned(), report.class(attempts))].into_iter().chain(students).collect()
@@ -62,13 +62,13 @@ struct Difficulty {
 }
 
 struct Report<'a> {
-    course: &'a TranslatedCourse,
+    course: &'a Course,
     locale: Locale,
 }
 
 impl<'a> Report<'a> {
     fn lesson_text(&self, lesson: &str) -> Option<&'a LessonText> {
-        self.course.words(self.course.find(lesson)?.1, self.locale).map(AsRef::as_ref)
+        self.course.find(lesson)?.1.text(self.locale).map(AsRef::as_ref)
     }
 
     fn lesson_title(&self, lesson: &'a str) -> &'a str {
@@ -180,7 +180,7 @@ impl<'a> Report<'a> {
         chosen.sort_by_key(|(name, students)| (Reverse(students.len()), *name));
         let rows = chosen.into_iter().map(|(name, students)| {
             let (total, certain) = (students.len(), students.values().filter(|certain| **certain).count());
-            let belief = self.course.belief(name, self.locale);
+            let belief = self.course.misconception(name, self.locale);
             json!([{"prose": belief.unwrap_or(name)}, total, certain])
         });
         self.table(&[t!(grade_misconception), t!(grade_chosen), t!(grade_certain)], rows)

@@ -1,7 +1,7 @@
 //! Placeholders such as `%api%` in the commands, conditions and texts of an incident's definitions.
 
 use crate::i18n::{Locale, Text};
-use crate::lesson::translated::{Translations, closest};
+use crate::lesson::translations::{Translations, closest};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -3,47 +3,43 @@
 use super::LessonPresenter;
 use crate::i18n::Locale;
 use crate::lesson::attempt::archived_texts;
-use crate::lesson::options::{Guidance, Options};
-use crate::lesson::translated::{Translations, closest};
-use crate::lesson::{Entry, LessonText, Phase, Sources, StepEvaluator, read};
+use crate::lesson::translations::{Translations, closest};
+use crate::lesson::{Entry, Guidance, Lesson, LessonText, Phase, Sources, Step, StepEvaluator};
 use crate::scenario::presentation::Tab;
 use crate::session::Timeline;
 use std::sync::Arc;
 
 #[derive(Debug, Default)]
 pub(super) struct Extras {
-    options: Options,
+    /// The course's present revision, whose views and evidence also serve an attempt at an older one.
+    latest: Option<Arc<Lesson>>,
     /// The texts of the archived revision with which the attempt was begun.
     texts: Translations<Arc<LessonText>>,
 }
 
 impl Extras {
+    fn step(&self, id: &str) -> Option<&Step> {
+        Some(self.latest.as_ref()?.step(id)?.1)
+    }
+
     pub(super) fn text(&self, locale: Locale) -> Option<Arc<LessonText>> {
         closest(&self.texts, locale).cloned()
     }
 }
 
 impl LessonPresenter {
-    /// Reads the views of the steps and, for an attempt at an old revision, that revision's text.
+    /// Takes the views of the steps and, for an attempt at an old revision, that revision's text.
     pub(crate) fn read_course_files(&mut self, entry: &Entry, sources: &Sources) {
-        let source = sources.get(&format!("{}/lesson.toml", entry.folder));
-        let mut options = source.map(|source| read::options(source)).unwrap_or_default();
-        let revision = self.guide.flow.lesson.revision;
-        if entry.lesson.as_ref().is_some_and(|current| current.revision != revision)
-            && let Some(archived) = sources.get(&format!("{}/revisions/{revision}.toml", entry.folder))
-        {
-            for (id, own) in read::options(archived) {
-                options.entry(id).or_default().guidance = own.guidance;
-            }
-        }
-        self.extras = Arc::new(Extras { options, texts: archived_texts(entry, sources, &self.guide.flow.lesson) });
+        self.extras = Arc::new(Extras {
+            latest: entry.lesson.clone(),
+            texts: archived_texts(entry, sources, &self.guide.flow.lesson),
+        });
         self.translate(self.lesson_text.clone(), self.locale);
     }
 
     /// The guidance of the current step, or `None` in a challenge.
     pub(super) fn guidance(&self) -> Option<Guidance> {
-        let step = self.guide.flow.step().filter(|step| !step.challenge)?;
-        Some(self.extras.options.get(&step.id).map_or(Guidance::Full, |options| options.guidance))
+        Some(self.guide.flow.step().filter(|step| !step.challenge)?.guidance)
     }
 
     /// Whether the current step shows its commands only on request.
@@ -54,7 +50,7 @@ impl LessonPresenter {
     /// The view that the current step names.
     pub(crate) fn tab(&self) -> Option<Tab> {
         let step = self.guide.flow.step().filter(|_| self.guide.flow.phase() != Phase::Intro)?;
-        match self.extras.options.get(&step.id)?.view? {
+        match self.extras.step(&step.id)?.view? {
             // Its DNS answers would give a prediction away.
             Tab::Network if matches!(self.guide.flow.phase(), Phase::Asks(_)) => None,
             view => Some(view),
@@ -64,26 +60,22 @@ impl LessonPresenter {
     /// The index of the first step that names a view.
     pub(crate) fn first_step_with(&self, view: Tab) -> Option<usize> {
         let mut steps = self.guide.flow.lesson.steps.iter();
-        steps.position(|step| self.extras.options.get(&step.id).is_some_and(|options| options.view == Some(view)))
+        steps.position(|step| self.extras.step(&step.id).is_some_and(|step| step.view == Some(view)))
     }
 
     /// Whether any step declares evidence.
     #[cfg(feature = "native")]
     pub(crate) fn has_evidence(&self) -> bool {
-        self.extras.options.values().any(|options| !options.evidence.is_empty())
+        self.extras.latest.iter().flat_map(|lesson| &lesson.steps).any(|step| !step.evidence.is_empty())
     }
 
     /// The texts that a completed step points at. A value that cannot be evaluated leaves its expression in place.
     pub(crate) fn evidence(&self) -> Vec<String> {
         let flow = &self.guide.flow;
-        let options = flow.step().and_then(|step| self.extras.options.get(&step.id));
+        let step = flow.step().and_then(|step| self.extras.step(&step.id));
         let view = flow.evaluator().and_then(StepEvaluator::final_view);
-        let (Phase::Done, Some(options), Some(view)) = (flow.phase(), options, view) else { return Vec::new() };
-        options
-            .evidence
-            .iter()
-            .map(|line| line.try_filled(&view).unwrap_or_else(|_| line.source().to_owned()))
-            .collect()
+        let (Phase::Done, Some(step), Some(view)) = (flow.phase(), step, view) else { return Vec::new() };
+        step.evidence.iter().map(|line| line.try_filled(&view).unwrap_or_else(|_| line.source().to_owned())).collect()
     }
 
     /// The [evidence](Self::evidence) that the student's commands or the fault have printed in this step.

@@ -3,8 +3,8 @@
 use super::{LessonPresenter, outcomes};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
+use crate::lesson::Guidance;
 use crate::lesson::keep::Keep;
-use crate::lesson::options::Guidance;
 use crate::lesson::rehearsal::Player;
 use crate::lesson::way::{Outlook, Way};
 use crate::lesson::{Line, Phase, answer};

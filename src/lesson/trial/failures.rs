@@ -1,7 +1,6 @@
 //! Finds the tasks that fail during a solution although the lesson is not about their failure.
 
-use crate::lesson::options::Options;
-use crate::lesson::{Guide, Problem, Step, read};
+use crate::lesson::{Guide, Problem, Step};
 use crate::observe::{Task, View};
 use crate::session::Timeline;
 use std::collections::BTreeSet;
@@ -10,19 +9,14 @@ use std::collections::BTreeSet;
 const FAILURE_WORDS: [&str; 4] = ["failed", "rejected", "non-zero exit", "\"paused\""];
 
 /// Watches the solutions of a lesson.
+#[derive(Default)]
 pub(super) struct Failures {
-    options: Options,
     /// The services and errors that have been found or excused. A crash loop goes on into later steps.
     seen: BTreeSet<(String, String)>,
     pub problems: Vec<Problem>,
 }
 
 impl Failures {
-    /// `source` is the text of `lesson.toml`.
-    pub(super) fn new(source: &str) -> Self {
-        Self { options: read::options(source), seen: BTreeSet::new(), problems: Vec::new() }
-    }
-
     /// Call this when the solution has completed a step.
     pub(super) fn inspect(&mut self, step: &Step, guide: &Guide, timeline: &Timeline) {
         let Some(evaluator) = guide.flow.evaluator() else { return };
@@ -31,11 +25,10 @@ impl Failures {
             [evaluator.start(), timeline.present()].map(|at| evaluator.plain_view(at).tasks().unwrap_or_default());
         let check = step.check.source().to_lowercase();
         let expects_failure = FAILURE_WORDS.iter().any(|word| check.contains(word));
-        let declared = self.options.get(&step.id).map_or(&[][..], |options| &options.failures);
         for task in after.iter().filter(has_failed) {
             let is_intended = expects_failure
                 || (step.fault.is_some() && &*task.state == "failed")
-                || declared.iter().any(|service| **service == *task.service)
+                || step.failures.iter().any(|service| **service == *task.service)
                 || before.iter().filter(has_failed).any(|old| old.id == task.id);
             if self.seen.insert((task.service.to_string(), task.error.to_string())) && !is_intended {
                 let Task { name, node, state, error, service, .. } = task;

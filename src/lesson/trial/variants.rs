@@ -2,7 +2,7 @@
 
 use super::respelling::Respelling;
 use crate::lesson::rehearsal::{Player, changes_something};
-use crate::lesson::{Guide, Lesson, Line, Phase, Problem, Step, read};
+use crate::lesson::{Guide, Lesson, Line, Phase, Problem, Step};
 use crate::swarm::world::World;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,17 +17,15 @@ pub(crate) struct VariantReport {
 }
 
 /// Plays the variants of each solution of a lesson that passes [`validate`](super::validate). `source` is its `lesson.toml`.
-pub(crate) fn try_variants(lesson: &Arc<Lesson>, source: &str) -> VariantReport {
+pub(crate) fn try_variants(lesson: &Arc<Lesson>) -> VariantReport {
     let mut report = VariantReport::default();
     let Ok((timeline, guide)) = Guide::open(lesson, None, None) else { return report };
     let is_parsed = timeline.present().matches_parsed_commands();
-    let options = read::options(source);
     let mut player = Player { timeline, guide };
     for step in &lesson.steps {
         player.begin_step();
         let solution = Solution::of(step, &player);
-        let valid = options.get(&step.id).into_iter().flat_map(|options| &options.valid);
-        report.errors.extend(valid.filter_map(|attempt| solution.try_valid(attempt)));
+        report.errors.extend(step.valid.iter().filter_map(|attempt| solution.try_valid(attempt)));
         for message in solution.refused_equivalent().into_iter().chain(solution.accepted_imitation()) {
             let problem = Problem::new(step.span, message);
             if is_parsed {

@@ -36,8 +36,8 @@ impl Request {
     }
 
     pub(super) fn probe(&self, world: &World, target: &Target) -> Probe {
-        let details = target.request(Criterion::of_user(None, &world.env.rules));
-        Probe { from: RequestSource::Outside, to: self.address(world), entry: None, details }
+        let request = target.request(Criterion::of_user(None, &world.env.rules));
+        Probe { from: RequestSource::Outside, to: self.address(world), entry: None, request }
     }
 
     fn address(&self, world: &World) -> (Ipv4Addr, u16) {

@@ -67,7 +67,7 @@ impl Survey<'_> {
             return None;
         }
         // A load balancer outside the swarm may end TLS, and say so in this header.
-        Arc::make_mut(&mut probe.details).add_header("X-Forwarded-Proto: https");
+        Arc::make_mut(&mut probe.request).add_header("X-Forwarded-Proto: https");
         let own = target.host.clone().unwrap_or_else(|| probe.to.0.to_string());
         let obstacle = self.prober.send(&probe).obstacle?;
         (obstacle == Obstacle::Redirected(own, port)).then_some(Misdirection::ClosedRedirect(port))

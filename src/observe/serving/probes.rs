@@ -7,7 +7,7 @@ use crate::swarm::daemon::engine::networking::bound_ports;
 use crate::swarm::network::path::{IpvsEntry, RequestSource};
 use crate::swarm::object::{Mode, PortConfig, Protocol, Service};
 use crate::swarm::proxy::Proxy;
-use crate::swarm::requests::RequestDetails;
+use crate::swarm::requests::HttpRequest;
 use crate::swarm::world::dataplane::follow;
 use crate::swarm::world::{Host, Probe, World};
 use std::collections::BTreeSet;
@@ -27,13 +27,13 @@ impl Survey<'_> {
         service: &Service,
         port: &PortConfig,
         containers: &Containers<'_>,
-        details: &Arc<RequestDetails>,
+        request: &Arc<HttpRequest>,
     ) -> Vec<Probe> {
         let probe = |host: &Host, published: u16| Probe {
             from: RequestSource::Outside,
             to: (host.interface, published),
             entry: None,
-            details: details.clone(),
+            request: request.clone(),
         };
         if port.ingress {
             return self.entry_nodes.iter().map(|host| probe(host, port.published)).collect();
@@ -83,7 +83,7 @@ impl Survey<'_> {
             let is_inside = matches!(from, RequestSource::Container(client) if self.swarm.contains(client.host));
             let is_vip = is_inside && service.endpoint.vips.iter().any(|vip| vip.address == Some(address));
             if is_published || is_vip {
-                probes.push(Probe { from, to: (address, port), entry: None, details: load.details.clone() });
+                probes.push(Probe { from, to: (address, port), entry: None, request: load.request.clone() });
             }
         }
         through_each_backend(self.world, &probes, containers)

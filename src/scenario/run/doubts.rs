@@ -115,7 +115,7 @@ pub(crate) fn unforwarded_loads(session: &Session) -> impl Iterator<Item = (Opti
     let tests_refusal = move |terminal: Option<usize>| {
         let mut own = requests.loads().filter(|load| load.terminal == terminal).peekable();
         own.peek().is_some()
-            && own.all(|load| load.details.criterion.is_refusal() && is_forwarded(load.parameters.to.1))
+            && own.all(|load| load.request.criterion.is_refusal() && is_forwarded(load.parameters.to.1))
     };
     unforwarded.iter().filter(move |(terminal, _)| !tests_refusal(**terminal)).map(|(terminal, (at, reason))| {
         (*terminal, Doubt { kind: WarningKind::UnforwardedLoad, at: *at, reason: reason.to_string() })

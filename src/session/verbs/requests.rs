@@ -16,10 +16,10 @@ use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
-use crate::swarm::requests::client::{JournalEntry, Pending, PendingOperation};
+use crate::swarm::requests::client::{JournalEntry, PendingOperation};
 use crate::swarm::requests::criterion::Criterion;
 use crate::swarm::requests::load::{Arrivals, Omitted, Retries};
-use crate::swarm::requests::{HttpRequest, RequestDetails, programs};
+use crate::swarm::requests::{HttpRequest, programs};
 use crate::swarm::world::dataplane::NetworkAccess;
 use crate::swarm::world::event::ClientId;
 use crate::swarm::world::load::LoadParameters;
@@ -58,29 +58,22 @@ impl Session {
 
     /// Requests a page `times` times, one after another. The `Host` header is the URL's host by default.
     pub(super) fn browse(&mut self, id: TerminalId, url: &Url, header: Option<&str>, times: u32) -> Result<(), Text> {
-        let details = RequestDetails::for_host(header.unwrap_or(&url.host), url.port, Some(false));
         let to = (self.address(&url.host)?, url.port);
         if times > MAX_OPEN_REQUESTS {
             return Err(t!(open_limit, limit = MAX_OPEN_REQUESTS));
         }
         let client = self.new_client(id);
-        let http_request =
-            Arc::new(HttpRequest { path: url.path.clone(), agent: USER_AGENT, ..HttpRequest::default() });
-        let http_request = (http_request, Arc::new(details));
+        let for_host = HttpRequest::for_host(header.unwrap_or(&url.host), url.port, Some(false));
+        let http_request = Arc::new(HttpRequest { path: url.path.clone(), agent: USER_AGENT, ..for_host });
         self.log_request(id, to);
         self.open_page(client, to, &http_request);
         self.terminals[id.0].process = Some(Process::Browser { client, to, http_request, times, failed: false });
         Ok(())
     }
 
-    fn open_page(
-        &mut self,
-        client: ClientId,
-        to: (Ipv4Addr, u16),
-        (request, details): &(Arc<HttpRequest>, Arc<RequestDetails>),
-    ) {
+    fn open_page(&mut self, client: ClientId, to: (Ipv4Addr, u16), request: &Arc<HttpRequest>) {
         let number = self.world.ask(RequestSource::Outside, to, Some(BROWSER_TIMEOUT), RequestOrigin::Client(client));
-        self.world.env.asking.describe(number, request.clone(), details.clone());
+        self.world.env.asking.describe(number, request.clone());
     }
 
     /// Counts the requests of a terminal's loads under a step name, for `load(STEP)` in conditions.
@@ -127,15 +120,15 @@ impl Session {
             patience: options.timeout.unwrap_or(LOAD_TIMEOUT),
         };
         let header = request.header.as_deref().or(hosts.split(',').next()).unwrap_or_default();
-        let details = RequestDetails {
+        let sent = HttpRequest {
             native: true,
             proxy_path: Some(path.clone()),
             criterion: Criterion::of_user(options.expect, &self.world.env.rules),
-            ..RequestDetails::for_host(header, port, None)
+            ..HttpRequest::for_host(header, port, None)
         };
         let number = self.world.start_load(parameters, &targets, Some(id.0), client);
         if let Some(load) = self.world.env.asking.loads.get_mut(&number) {
-            (load.details, load.name) = (Arc::new(details), source.map(|_| hosts.into()));
+            (load.request, load.name) = (Arc::new(sent.as_probe()), source.map(|_| hosts.into()));
             (load.retries, load.is_background) = (Retries::new(options.retries, options.backoff), options.background);
             arrivals.into_iter().for_each(|arrivals| load.follow(arrivals));
         }
@@ -236,7 +229,7 @@ impl Session {
             return self.end_process(id, client, 127);
         };
         journal.extend(new_entries.iter().cloned());
-        if let Some(Pending { operation: PendingOperation::Page { to: (_, port), .. }, .. }) = &pending
+        if let Some(PendingOperation::Page { to: (_, port), .. }) = &pending
             && words.iter().any(|word| word.contains("localhost"))
             && !words.iter().any(|word| word == "-4" || word == "--ipv4")
             && let Some(mesh) = self.world.host(host).network.ingress()
@@ -253,11 +246,11 @@ impl Session {
             }
         }
         match pending {
-            Some(Pending { operation: PendingOperation::Moment(at), .. }) => {
+            Some(PendingOperation::Moment(at)) => {
                 self.world.client_timer(client, 0, at - now);
             }
             Some(request) => {
-                if let PendingOperation::Page { to, .. } = &request.operation {
+                if let PendingOperation::Page { to, .. } = &request {
                     self.log_request(id, *to);
                 }
                 self.world.send_request(RequestSource::Host(host), request, RequestOrigin::Client(client));

@@ -5,7 +5,7 @@
 //!
 //! Source: docs/internals/architecture.md §3; networking.md §3.3, §7.
 
-use super::{HttpRequest, RequestDetails};
+use super::HttpRequest;
 use crate::engine::{Duration, Key, Time};
 use crate::swarm::network::connection::{Outcome, RequestTimeouts};
 use crate::swarm::network::names::Answer;
@@ -41,13 +41,6 @@ pub enum PendingOperation {
         /// The request.
         what: Arc<HttpRequest>,
     },
-}
-
-/// A [`PendingOperation`], with the rest of its request.
-#[derive(Clone, Debug)]
-pub(crate) struct Pending {
-    pub operation: PendingOperation,
-    pub details: RequestDetails,
 }
 
 /// Read-only access to the network from one container or host.
@@ -86,7 +79,7 @@ pub(crate) struct Replay {
     /// The index of the next journal entry.
     position: usize,
     new_entries: Vec<JournalEntry>,
-    pending: Option<Pending>,
+    pending: Option<PendingOperation>,
 }
 
 impl<'a> Client<'a> {
@@ -95,7 +88,7 @@ impl<'a> Client<'a> {
     }
 
     /// Ends the run. Returns the new journal entries, and what the program waits for unless it has finished.
-    pub fn finish(&self) -> (Vec<JournalEntry>, Option<Pending>) {
+    pub fn finish(&self) -> (Vec<JournalEntry>, Option<PendingOperation>) {
         let Replay { new_entries: new, pending, .. } = self.replay.take();
         (new, pending)
     }
@@ -121,8 +114,7 @@ impl<'a> Client<'a> {
         }
         let due = self.started + self.clock.get();
         let result = if due > self.network.now() { Err(PendingOperation::Moment(due)) } else { query() };
-        let pending = |operation| Some(Pending { operation, details: RequestDetails::default() });
-        let entry = result.map_err(|operation| replay.pending = pending(operation)).ok()?;
+        let entry = result.map_err(|operation| replay.pending = Some(operation)).ok()?;
         replay.new_entries.push(entry.clone());
         Some(entry)
     }
@@ -175,21 +167,5 @@ impl<'a> Client<'a> {
             Some(JournalEntry::Page(outcome, took, number)) => (outcome, took, number),
             _ => (Outcome::TimedOut, Duration::ZERO, 0),
         }
-    }
-
-    /// Like [`Self::request`], with headers.
-    pub fn http_request(
-        &self,
-        to: (Ipv4Addr, u16),
-        timeouts: RequestTimeouts,
-        reuse: Option<u64>,
-        (request, details): (HttpRequest, RequestDetails),
-    ) -> (Outcome, Duration, u64) {
-        let was_waiting = self.is_waiting();
-        let result = self.request(to, timeouts, reuse, request);
-        if let Some(pending) = self.replay.borrow_mut().pending.as_mut().filter(|_| !was_waiting) {
-            pending.details = details;
-        }
-        result
     }
 }

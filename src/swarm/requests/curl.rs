@@ -4,9 +4,9 @@
 //! Source: the curl 8 manual. Messages and exit codes were recorded from curl itself.
 
 use super::CommandOutput;
+use super::HttpRequest;
 use super::client::Client;
 use super::programs::Url;
-use super::{HttpRequest, RequestDetails};
 use crate::engine::Duration;
 use crate::swarm::network::connection::{HttpPage, Outcome, RequestTimeouts};
 use crate::swarm::network::names::Answer;
@@ -307,18 +307,18 @@ fn transfer(
     let timeout = |name| options.all(name).last().and_then(parse_seconds).filter(|duration| *duration > Duration::ZERO);
     let timeouts = RequestTimeouts { connect: timeout("connect-timeout"), whole: timeout("max-time") };
     let method = options.method(redirect_status);
-    let mut details = RequestDetails::for_host(&host, port, Some(tls));
-    details.no_keepalive = options.has("no-keepalive");
+    let mut request = HttpRequest::for_host(&host, port, Some(tls));
+    request.no_keepalive = options.has("no-keepalive");
     // A custom `Host` header does not follow a redirect to another host.
     let applies = |header: &&str| host == first_host || !header.to_lowercase().starts_with("host:");
-    options.all("header").filter(applies).for_each(|header| details.add_header(header));
+    options.all("header").filter(applies).for_each(|header| request.add_header(header));
     if options.has("user") {
-        details.add_header("Authorization: Basic");
+        request.add_header("Authorization: Basic");
     }
-    let host_header = details.host.clone().unwrap_or_default();
-    let request = (HttpRequest { method, path: path.clone(), agent: "curl/8.14.1" }, details);
+    let host_header = request.host.clone().unwrap_or_default();
+    let request = HttpRequest { method, path: path.clone(), agent: "curl/8.14.1", ..request };
     let (outcome, took, number) =
-        client.http_request((address, port), timeouts, reused.as_ref().map(|reused| reused.3), request);
+        client.request((address, port), timeouts, reused.as_ref().map(|reused| reused.3), request);
     result.elapsed = took;
     let verbose = options.has("verbose");
     if verbose && reused.is_some() {

@@ -6,7 +6,7 @@ mod retries;
 mod stats;
 mod timeline;
 
-use super::RequestDetails;
+use super::HttpRequest;
 use crate::engine::{Duration, Time};
 use crate::swarm::client::ClientId;
 use crate::swarm::cpu::ServiceTimes;
@@ -71,7 +71,7 @@ pub struct LoadParameters {
 #[derive(Clone, Debug)]
 pub struct Load {
     pub(crate) parameters: LoadParameters,
-    pub(crate) details: Arc<RequestDetails>,
+    pub(crate) request: Arc<HttpRequest>,
     /// If set, each request resolves this name instead of using the address in `parameters.to`.
     pub(crate) name: Option<Arc<str>>,
     started: Time,
@@ -118,7 +118,7 @@ impl Load {
     ) -> Self {
         Self {
             parameters,
-            details: Arc::new(RequestDetails { native: true, ..RequestDetails::default() }),
+            request: Arc::new(HttpRequest { native: true, ..HttpRequest::default() }),
             name: None,
             started: now,
             sent: 0,
@@ -286,7 +286,7 @@ impl Load {
     pub(crate) fn precedes(&self, other: &Self) -> bool {
         self.started < other.started
             && (self.parameters.to, &self.name) == (other.parameters.to, &other.name)
-            && (&self.details.host, &self.details.proxy_path) == (&other.details.host, &other.details.proxy_path)
+            && (&self.request.host, &self.request.proxy_path) == (&other.request.host, &other.request.proxy_path)
     }
 
     /// See [`RequestResult::Failed`].

@@ -77,7 +77,7 @@ pub(crate) fn connect(client: &Client<'_>, args: &[&str], input: &str) -> Result
         return Err(CommandOutput::failed(1, format!("nc: bad address '{host}'\n")));
     };
     let path = if scan { String::new() } else { input.to_owned() };
-    let message = HttpRequest { method: if udp { UDP } else { TCP }, path, agent: "-" };
+    let message = HttpRequest { method: if udp { UDP } else { TCP }, path, ..HttpRequest::default() };
     let (outcome, took, _) = client.request((found[0], port), timeout.into(), None, message);
     let peer = format!("{host} ({}:{port})", found[0]);
     let mut result = CommandOutput::failed(0, if verbose { format!("{peer} open\n") } else { String::new() });
@@ -103,7 +103,7 @@ pub(super) fn open_socket(client: &Client<'_>, args: &[&str]) -> CommandOutput {
     let [host, port] = args else { return usage() };
     let Ok(port) = port.parse::<u16>() else { return CommandOutput::success("Invalid argument") };
     let Answer::Addresses(found) = client.resolve(host) else { return CommandOutput::success(UNKNOWN_HOST) };
-    let message = HttpRequest { method: TCP, path: String::new(), agent: "-" };
+    let message = HttpRequest { method: TCP, path: String::new(), ..HttpRequest::default() };
     let (outcome, took, _) = client.request((found[0], port), None::<Duration>.into(), None, message);
     // glibc words these two differently from musl.
     let error = match &outcome {

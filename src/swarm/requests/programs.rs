@@ -3,9 +3,9 @@
 //! Source: networking.md §3.4, §4.3; recordings docker-29/01 and 05, docker/10; BusyBox 1.35.
 
 use super::CommandOutput;
-use super::client::{Client, JournalEntry, Network, Pending};
+use super::HttpRequest;
+use super::client::{Client, JournalEntry, Network, PendingOperation};
 use super::options::Options;
-use super::{HttpRequest, RequestDetails};
 use crate::engine::{Duration, Time};
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
@@ -24,7 +24,7 @@ pub(crate) fn run_command(
     input: &str,
     started: Time,
     journal: &[JournalEntry],
-) -> Option<(CommandOutput, Vec<JournalEntry>, Option<Pending>)> {
+) -> Option<(CommandOutput, Vec<JournalEntry>, Option<PendingOperation>)> {
     let client = Client::new(network, started, journal);
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     let (name, args) = words.split_first()?;
@@ -190,7 +190,7 @@ pub(crate) fn probe(client: &Client<'_>, program: &str, probe: Probe) -> Command
     let (outcome, took, _) = match client.resolve(&probe.host) {
         Answer::Addresses(found) => {
             let agent = if probe.success == "PONG\n" { REDIS_PING } else { "-" };
-            let connect = HttpRequest { method: super::nc::TCP, path: String::new(), agent };
+            let connect = HttpRequest { method: super::nc::TCP, path: String::new(), agent, ..HttpRequest::default() };
             client.request((found[0], probe.port), postgres.then_some(Duration::from_secs(3)).into(), None, connect)
         }
         _ => (Outcome::NoName, Duration::ZERO, 0),
@@ -301,12 +301,11 @@ fn wget(client: &Client<'_>, args: &[&str]) -> Result<CommandOutput, CommandOutp
         if !quiet {
             err += &format!("Connecting to {host} ({found}:{port})\n");
         }
-        let mut details = RequestDetails::for_host(host, port, Some(url.tls));
-        options.values('+').for_each(|header| details.add_header(header));
+        let mut request = HttpRequest::for_host(host, port, Some(url.tls));
+        options.values('+').for_each(|header| request.add_header(header));
         let method = if options.has('=') { "POST" } else { "GET" };
-        let request = (HttpRequest { method, path: url.path.clone(), agent: "Wget" }, details);
-        let (outcome, elapsed, _) =
-            client.http_request((found, port), limit.or(Some(WGET_TIMEOUT)).into(), None, request);
+        let request = HttpRequest { method, path: url.path.clone(), agent: "Wget", ..request };
+        let (outcome, elapsed, _) = client.request((found, port), limit.or(Some(WGET_TIMEOUT)).into(), None, request);
         took += elapsed;
         client.clock.set(started + took);
         let Outcome::Answered(response) = &outcome else { break (outcome, found) };

@@ -1,9 +1,9 @@
 //! The table of requests in flight, with the traces of recent ones.
 
+use super::HttpRequest;
 use super::load::{Attempt, Load, Traffic};
 use super::servers::Servers;
 use super::trace::{RequestTrace, RetainedTraces, StoredTrace};
-use super::{HttpRequest, RequestDetails};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::swarm::client::ClientId;
@@ -58,7 +58,7 @@ pub(crate) struct SentRequest {
     pub(crate) at: Time,
     pub(crate) from: RequestSource,
     pub(crate) to: (Ipv4Addr, u16),
-    pub(crate) details: Arc<RequestDetails>,
+    pub(crate) request: Arc<HttpRequest>,
 }
 
 /// A request in flight.
@@ -69,9 +69,7 @@ pub(crate) struct OpenRequest {
     pub(crate) stage: Stage,
     /// The subrequests made by the server, each with its target and request ID.
     pub(crate) subrequests: Vec<(Arc<str>, u64)>,
-    /// The request as it appears in the server's log.
     pub(crate) request: Arc<HttpRequest>,
-    pub(crate) details: Arc<RequestDetails>,
     /// Whether its hops are recorded. That costs more than the request itself, so a load to a queueing server omits them.
     pub(crate) traced: bool,
     /// The queueing server that it has reached.
@@ -92,7 +90,7 @@ pub(crate) type LinkEnds = Option<(HostId, HostId)>;
 impl OpenRequest {
     /// A request for `/` that is about to connect.
     pub(crate) fn new(connection: Connection, origin: RequestOrigin) -> Self {
-        let (subrequests, request, details, server, served, attempt, load_request) = Default::default();
+        let (subrequests, request, server, served, attempt, load_request) = Default::default();
         let (stage, traced) = (Stage::Opening, true);
         Self {
             connection,
@@ -100,7 +98,6 @@ impl OpenRequest {
             stage,
             subrequests,
             request,
-            details,
             traced,
             server,
             served,
@@ -169,11 +166,11 @@ impl RequestTable {
         if matches!(from, RequestSource::Container(_)) {
             return;
         }
-        let mut details = open.details.clone();
-        if details.proxy_path.is_none() && !details.native {
-            Arc::make_mut(&mut details).proxy_path = Some(open.request.path.to_string());
+        let mut request = open.request.clone();
+        if request.proxy_path.is_none() && !request.native {
+            Arc::make_mut(&mut request).proxy_path = Some(open.request.path.to_string());
         }
-        self.last_external = Some(SentRequest { at: begun, from, to, details });
+        self.last_external = Some(SentRequest { at: begun, from, to, request });
     }
 
     pub(crate) fn next_id(&mut self) -> u64 {
@@ -199,19 +196,11 @@ impl RequestTable {
     }
 
     /// Sets the content of a request that has just started.
-    pub fn asks_for(&mut self, number: u64, request: Arc<HttpRequest>) {
+    pub(crate) fn describe(&mut self, number: u64, request: Arc<HttpRequest>) {
         if let Some(open) = self.open.get_mut(&number) {
-            open.connection.keepalive = request.agent.starts_with("curl") || request.agent.starts_with("Mozilla");
+            let sends_keepalives = request.agent.starts_with("curl") || request.agent.starts_with("Mozilla");
+            open.connection.keepalive = sends_keepalives && !request.no_keepalive;
             open.request = request;
-        }
-    }
-
-    /// Like [`Self::asks_for`], with the rest of the request.
-    pub(crate) fn describe(&mut self, number: u64, request: Arc<HttpRequest>, details: Arc<RequestDetails>) {
-        self.asks_for(number, request);
-        if let Some(open) = self.open.get_mut(&number) {
-            open.connection.keepalive &= !details.no_keepalive;
-            open.details = details;
         }
     }
 

@@ -103,7 +103,7 @@ impl OpenRequest {
             for_another: matches!(self.origin, RequestOrigin::Program(..)),
             outcome,
             took: now - connection.begun,
-            criterion: self.details.criterion,
+            criterion: self.request.criterion,
         };
         let timeout = deadline.map(|deadline| deadline - connection.begun);
         StoredTrace { timeout, ..StoredTrace::new(summary, connection.paths, self.load_request) }

@@ -190,10 +190,9 @@ impl World {
                 return self.finish_load_if_done(number);
             }
         }
-        let Some(details) = self.env.asking.loads.get(&number).map(|load| load.details.clone()) else { return };
+        let Some(request) = self.env.asking.loads.get(&number).map(|load| load.request.clone()) else { return };
         let open = OpenRequest::new(connection, RequestOrigin::Load(number));
-        let request = Arc::new(details.http_request());
-        self.track_sent_request(OpenRequest { request, details, attempt, traced: !queues, ..open }, sent);
+        self.track_sent_request(OpenRequest { request, attempt, traced: !queues, ..open }, sent);
     }
 
     /// Whether a load accepts what a backend responds by itself. Looking up a file would cost as much as the rest of a
@@ -201,7 +200,7 @@ impl World {
     fn accepts_plain_page(&mut self, number: u32, backend: Endpoint) -> bool {
         let revision = self.routes_revision();
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return false };
-        let criterion = load.details.criterion;
+        let criterion = load.request.criterion;
         if criterion == Criterion::ServiceWorks {
             return true;
         }
@@ -214,7 +213,7 @@ impl World {
         let host = &self.hosts[backend.host.index()];
         let Some(container) = host.engine.containers.get(&backend.container) else { return false };
         let is_accepted =
-            criterion.accepts_status(200) && has_page(container, &host.engine.paths, load.details.server_path());
+            criterion.accepts_status(200) && has_page(container, &host.engine.paths, load.request.server_path());
         if is_accepted {
             load.has_page.1.insert(backend);
         }
@@ -247,7 +246,7 @@ impl World {
     ) {
         let (now, seed, first_sent) = (self.now(), self.env.seed, sent - attempt.delay);
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
-        let criterion = load.details.criterion;
+        let criterion = load.request.criterion;
         if let Outcome::Answered(response) = outcome
             && criterion.accepts(response)
         {
@@ -291,7 +290,7 @@ impl World {
 
     fn write_access_logs(&mut self, number: u32) {
         let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
-        let http_request = Arc::new(load.details.http_request());
+        let http_request = Arc::clone(&load.request);
         let mut batches: Vec<(Endpoint, Vec<(Time, Ipv4Addr)>)> = Vec::new();
         let mut batch_of = BTreeMap::new();
         for (at, server, from) in std::mem::take(&mut load.access_log) {

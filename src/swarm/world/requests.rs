@@ -32,7 +32,7 @@ use crate::swarm::network::connection::{ConnectStep, Connection, HttpPage, Outco
 use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::{MtuBottleneck, PacketOutcome, RequestSource, Step};
 use crate::swarm::network::record::Endpoint;
-use crate::swarm::requests::RequestDetails;
+use crate::swarm::requests::HttpRequest;
 use crate::swarm::requests::activity::Route;
 use crate::swarm::requests::client::JournalEntry;
 use crate::swarm::requests::criterion::Criterion;
@@ -98,8 +98,8 @@ impl World {
     ) -> u64 {
         let connection = Connection::new(from, to, self.now(), timeouts);
         let native = matches!(reply_to, RequestOrigin::Program(..) | RequestOrigin::Load(_));
-        let details = Arc::new(RequestDetails { native, ..RequestDetails::default() });
-        self.start_request(OpenRequest { details, ..OpenRequest::new(connection, reply_to) })
+        let request = Arc::new(HttpRequest { native, ..HttpRequest::default() });
+        self.start_request(OpenRequest { request, ..OpenRequest::new(connection, reply_to) })
     }
 
     fn start_request(&mut self, open: OpenRequest) -> u64 {
@@ -346,9 +346,8 @@ impl World {
                 self.record_subrequest(number, &url, subrequest);
                 let connection = Connection::new(from, (found[0], port), self.now(), None);
                 let (native, proxy_path) = (true, Some(Url::parse(&url).path));
-                let details =
-                    Arc::new(RequestDetails { native, proxy_path, ..RequestDetails::for_host(name, port, None) });
-                self.start_request(OpenRequest { details, ..OpenRequest::new(connection, reply_to) });
+                let request = Arc::new(HttpRequest { native, proxy_path, ..HttpRequest::for_host(name, port, None) });
+                self.start_request(OpenRequest { request, ..OpenRequest::new(connection, reply_to) });
             }
             _ => {
                 let subrequest = self.record_failed_lookup(from, name, true, Some(reply_to));
@@ -433,7 +432,7 @@ impl World {
         let mut file = None;
         let disk = &self.hosts[server.host.index()].engine.paths;
         let registry_error = Storage::of(container, disk).and_then(|registry| {
-            let headers = &self.env.asking.open.get(&number)?.details.headers;
+            let headers = &self.env.asking.open.get(&number)?.request.headers;
             registry.error(&http_request.path, headers.iter().any(|(name, _)| name == "authorization"))
         });
         if let Some((code, body)) = registry_error {
@@ -526,7 +525,7 @@ impl World {
         self.env.forwards.remove(&number);
         let (started, now) = (open.connection.begun, self.now());
         let latency = now - started;
-        let served = open.details.criterion.is_met_by(&outcome);
+        let served = open.request.criterion.is_met_by(&outcome);
         let keeps_trace = match open.origin {
             RequestOrigin::Load(load) if !open.traced => {
                 !served && self.env.asking.loads.get_mut(&load).is_some_and(|load| load.samples_failure(now))
@@ -535,7 +534,7 @@ impl World {
         };
         if !open.connection.unlisted {
             let is_subrequest = matches!(open.origin, RequestOrigin::Program(..));
-            let mut route = Route::finished(&open.connection, &outcome, open.details.criterion);
+            let mut route = Route::finished(&open.connection, &outcome, open.request.criterion);
             route.backend = self.env.asking.first_server(open.connection.entry, &open.subrequests).or(route.backend);
             self.record_route(route, is_subrequest);
         }

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::i18n::Locale;
-use crate::lesson::{Guide, Sources, TranslatedCourse};
+use crate::lesson::{Course, Guide, Sources};
 use crate::scenario::Scenario;
 use crate::scenario::run::RunOptions;
 use crate::tui::canvas::Subject;
@@ -86,7 +86,7 @@ impl Watcher {
 fn a_lesson_keeps_its_form_and_marks_the_rows_that_it_means() {
     let mut sources = Sources::new();
     read_files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("lessons"), "", &mut sources);
-    let (course, _) = TranslatedCourse::read("lessons", &sources);
+    let (course, _) = Course::read("lessons", &sources);
     let mut walked = 0;
     let mut faults = Vec::new();
     for entry in &course.lessons {
@@ -95,7 +95,7 @@ fn a_lesson_keeps_its_form_and_marks_the_rows_that_it_means() {
             continue;
         }
         let (timeline, guide) = Guide::open(lesson, None, None).unwrap();
-        let words = course.words(entry, Locale::ENGLISH).unwrap();
+        let words = entry.text(Locale::ENGLISH).unwrap();
         let mut presenter = LessonPresenter::new(guide, words.clone(), Locale::ENGLISH, 1);
         presenter.read_course_files(entry, &sources);
         for (width, height) in SIZES {

@@ -38,8 +38,8 @@ impl Lab {
             _ if self.shows_slide() && self.is_on_detour() => Vec::new(),
             _ if self.shows_slide() => self.narration.hints(&self.keymap, &self.timeline, self.clock.running),
             (Focus::View, _) => {
-                let cx = views::Context { labels: self.labels, timeline: &self.timeline };
-                self.views.hints(cx, &self.keymap, self.zoomed, self.speed() > 0)
+                let cx = views::Context { labels: self.labels, keymap: &self.keymap, timeline: &self.timeline };
+                self.views.hints(cx, self.zoomed, self.speed() > 0)
             }
             _ if is_typing => self.console.hints(),
             _ if page_hint.is_some() && (!self.timeline.is_past() || self.shows_help()) => Vec::from_iter(page_hint),

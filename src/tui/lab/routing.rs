@@ -23,7 +23,7 @@ impl Lab {
         if self.views.scheduling.comparison.as_ref().is_some_and(|it| it.line(0).is_some() && it.line(1).is_some()) {
             self.print_notice(&t!(scheduler_prompt_as_typed));
         }
-        self.say(self.labels.render(&t!(scheduler_rerun_started, key = keymap::SEEDS_KEY)));
+        self.say(self.labels.render(&t!(scheduler_rerun_started, key = self.keymap.key_of(Action::Seeds))));
     }
 
     /// Handles a key press.
@@ -62,11 +62,6 @@ impl Lab {
             return self.act(action);
         }
         match keymap::name(key).as_deref() {
-            Some(keymap::TRAFFIC_KEY) => return self.switch_traffic(),
-            Some(keymap::SEEDS_KEY) if !self.is_restricted() => {
-                let cx = views::Context { labels: self.labels, timeline: &self.timeline };
-                self.serve_views(self.views.run_seeds(cx, &self.keymap));
-            }
             // Ctrl-C interrupts a command and shows how to quit, and quits if pressed again.
             Some("ctrl-c") if previous_message.as_deref() == Some(self.labels.how_to_leave) => {
                 return self.act(Action::Quit);
@@ -171,6 +166,11 @@ impl Lab {
             | Action::Filter
             | Action::Copy => self.route_to_views(action),
             Action::Faults => self.open_actions(),
+            Action::Traffic => return self.switch_traffic(),
+            Action::Seeds => {
+                let cx = views::Context { labels: self.labels, keymap: &self.keymap, timeline: &self.timeline };
+                self.serve_views(self.views.run_seeds(cx));
+            }
             Action::Pause => {
                 // A trial cannot go on, so it plays again.
                 if self.suspended.is_some() && !self.timeline.is_past() {
@@ -244,7 +244,7 @@ impl Lab {
 
     fn route_to_views(&mut self, action: Action) {
         let drawn = if ViewPane::needs_positions(action) { self.positions() } else { DrawResult::default() };
-        let cx = views::Context { labels: self.labels, timeline: &self.timeline };
+        let cx = views::Context { labels: self.labels, keymap: &self.keymap, timeline: &self.timeline };
         if let Some(request) = self.views.act(cx, action, drawn) {
             self.serve_views(request);
         }
@@ -255,7 +255,14 @@ impl Lab {
             views::Request::Say(text) => self.say(text),
             views::Request::Open(popup) => self.popup = Some(popup),
             views::Request::Explain(subject) => {
-                let dialog = self.views.details(&mut self.timeline, self.labels, self.theme, subject, false, self.size);
+                let dialog = self.views.details(
+                    &mut self.timeline,
+                    self.labels,
+                    &self.keymap,
+                    self.theme,
+                    (subject, false),
+                    self.size,
+                );
                 self.popup = Some(Popup::Text(dialog));
             }
             views::Request::Copy(text) => self.copy(text),
@@ -361,8 +368,14 @@ impl Lab {
                 self.popup = Some(popup);
             }
             Request::Explain { subject, events } => {
-                let dialog =
-                    self.views.details(&mut self.timeline, self.labels, self.theme, subject, events, self.size);
+                let dialog = self.views.details(
+                    &mut self.timeline,
+                    self.labels,
+                    &self.keymap,
+                    self.theme,
+                    (subject, events),
+                    self.size,
+                );
                 self.popup = Some(Popup::Text(dialog));
             }
             Request::Find(query) => {

@@ -10,7 +10,7 @@ use super::{Focus, Lab, TerminalAction};
 use crate::i18n::t;
 use crate::session::{TerminalId, Timeline, command_words};
 use crate::tui::input::{KeyCode, KeyEvent, KeyModifiers};
-use crate::tui::keymap::{Action, SEEDS_KEY, TRAFFIC_KEY};
+use crate::tui::keymap::Action;
 use crate::tui::pane::popup::Popup;
 use crate::tui::pane::views::Selection;
 use std::time::Duration;
@@ -88,7 +88,7 @@ fn begins_command(text: &str) -> bool {
 }
 
 fn rewrites(action: Action) -> bool {
-    matches!(action, Action::Undo | Action::Mark | Action::Fork)
+    matches!(action, Action::Undo | Action::Mark | Action::Fork | Action::Traffic)
 }
 
 impl Word {
@@ -173,18 +173,17 @@ impl Lab {
         }
         let action = self.keymap.action(key);
         let name = letter.to_string();
-        let changes_lab = action.map_or(name == TRAFFIC_KEY, rewrites);
+        let changes_lab = action.is_some_and(rewrites);
         if letter.is_uppercase() && changes_lab && self.word.held.is_empty() {
             self.say(self.labels.render(&t!(footer_held, letters = name)));
             self.word.held = name;
             self.word.idle = Duration::ZERO;
             return true;
         }
-        let is_key = action.is_some() || name == TRAFFIC_KEY || name == SEEDS_KEY;
         let text = format!("{}{letter}", self.word.held);
         // A single letter may answer a question.
         let may_be_answer = text == name && (self.lesson.is_some() || self.shows_slide());
-        if is_key || may_be_answer || !text.starts_with(char::is_uppercase) {
+        if action.is_some() || may_be_answer || !text.starts_with(char::is_uppercase) {
             return false;
         }
         self.move_to_prompt(&text);

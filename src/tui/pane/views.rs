@@ -14,7 +14,6 @@ use crate::tui::branch::ComparedBranch;
 use crate::tui::canvas::{Canvas, Subject};
 use crate::tui::filter::Filter;
 use crate::tui::history::EventHistory;
-use crate::tui::messages::Messages;
 use crate::tui::scheduling::Scheduling;
 use crate::tui::snapshot::ClusterSnapshot;
 use crate::tui::view::{CLUSTER, SCHEDULER, TIME, VIEWS, ViewContext, cluster, compare, scheduler};
@@ -194,8 +193,9 @@ impl ViewPane {
     }
 
     /// The read-only context for drawing views.
-    pub fn context<'a>(&'a self, timeline: &'a Timeline, labels: &'a Messages, focused: bool) -> ViewContext<'a> {
+    pub fn context<'a>(&'a self, Context { labels, keymap, timeline }: Context<'a>, focused: bool) -> ViewContext<'a> {
         ViewContext {
+            keymap,
             words: labels,
             picture: self.filtered.as_ref().unwrap_or(&self.snapshot),
             world: timeline.session().world(),

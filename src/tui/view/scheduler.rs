@@ -14,7 +14,7 @@ use crate::scenario::compare::Metric;
 use crate::tui::canvas::{Canvas, Subject, columns};
 use crate::tui::comparison::Comparison;
 use crate::tui::experiment::{SEEDS, SIDES};
-use crate::tui::keymap::SEEDS_KEY;
+use crate::tui::keymap::Action;
 use crate::tui::questions::Question;
 use crate::tui::scheduling::Scheduling;
 use crate::tui::table::{below, indented, row};
@@ -166,7 +166,7 @@ fn draw_metrics(cx: &ViewContext<'_>, comparison: &Comparison, canvas: &mut Canv
         canvas,
         inside,
         x,
-        &labels.render(&t!(seeds_note, key = SEEDS_KEY, count = SEEDS.count())),
+        &labels.render(&t!(seeds_note, key = cx.keymap.key_of(Action::Seeds), count = SEEDS.count())),
         StyleRole::Key,
     );
 }

@@ -1,6 +1,6 @@
 //! The parts of the start menu that only the program has: built-in scenarios, progress in the course, and saved work.
 
-use super::{Choice, List, MenuItem, Section, Target, Welcome, file, stem};
+use super::{List, MenuItem, Section, Target, Welcome, file, stem};
 use crate::i18n::{Text, t};
 use crate::lesson::Notice;
 use crate::lesson::progress::State;
@@ -20,13 +20,13 @@ impl Welcome {
     pub(crate) fn with_progress(mut self, states: &[(usize, State)], next: Option<(usize, &str)>) -> Self {
         let labels = self.labels;
         for (number, state) in states {
-            let target = Target::Item(MenuItem::Open(Choice::Lesson(*number)));
+            let target = Target::Item(MenuItem::Lesson(*number));
             for entry in self.entries.iter_mut().filter(|entry| entry.target == target) {
                 entry.description = Notice::Progress(*state, false).render(labels.locale());
             }
         }
         let Some((number, title)) = next else { return self };
-        let item = MenuItem::Open(Choice::Lesson(number));
+        let item = MenuItem::Lesson(number);
         if states.iter().all(|(_, state)| *state == State::New) {
             self.add(Section::FirstLesson, item, t!(menu_course_start, number, title), "");
         } else {

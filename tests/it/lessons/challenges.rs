@@ -24,7 +24,7 @@ fn writing_steps() -> (Timeline, LessonPresenter) {
     let (first, _) = lesson.step("write").unwrap();
     lesson.steps.drain(..first);
     let (mut timeline, guide) = Guide::open(&Arc::new(lesson), None, Some(80)).unwrap();
-    let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En.into(), 16);
+    let mut presenter = LessonPresenter::new(guide, entry.words[&Locale::ENGLISH].clone(), Locale::ENGLISH, 16);
     enter(&mut timeline, &mut presenter, "");
     (timeline, presenter)
 }

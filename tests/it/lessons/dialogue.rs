@@ -4,7 +4,7 @@ use super::*;
 use crossterm::event::KeyCode;
 
 /// Lesson 6 after the first `lines` entries of `FIRST_STEPS`.
-fn after(lines: usize, language: Language) -> (Timeline, LessonPresenter) {
+fn after(lines: usize, language: Locale) -> (Timeline, LessonPresenter) {
     let (mut timeline, mut presenter) = open_lesson(&course(), language, None);
     for line in &FIRST_STEPS[..lines] {
         enter(&mut timeline, &mut presenter, line);
@@ -31,13 +31,13 @@ fn the_course_uses_its_glossary_and_links_to_docker() {
     let english = sources().into_iter().filter(|(path, _)| path.ends_with("/en.toml"));
     let english: String = english.map(|(_, text)| text.to_lowercase()).collect();
     for term in course.glossary.values() {
-        let name = &term.name[&Language::En];
+        let name = &term.name[&Locale::ENGLISH];
         assert!(english.contains(&name.to_lowercase()), "no lesson mentions {name}");
-        let row = format!("| {name} | {} | {} |", term.about[&Language::En], term.name[&Language::Ru]);
+        let row = format!("| {name} | {} | {} |", term.about[&Locale::ENGLISH], term.name[&Locale::RUSSIAN]);
         assert!(page("glossary.md").contains(&row), "docs/glossary.md lacks {row}");
     }
     for entry in &course.lessons {
-        assert!(page("teaching.md").contains(&entry.words[&Language::En].title), "{}", entry.id);
+        assert!(page("teaching.md").contains(&entry.words[&Locale::ENGLISH].title), "{}", entry.id);
         for text in entry.words.values() {
             assert!(text.recap.iter().any(|line| line.contains("https://docs.docker.com/")), "{}", entry.id);
         }
@@ -46,7 +46,7 @@ fn the_course_uses_its_glossary_and_links_to_docker() {
 
 #[test]
 fn each_explanation_follows_the_option_it_is_about() {
-    let (mut timeline, mut presenter) = after(5, Language::En);
+    let (mut timeline, mut presenter) = after(5, Locale::ENGLISH);
     presenter.resize(400);
     let [.., feedback] = ["a", "2", "", FIRST_STEPS[8]].map(|line| enter(&mut timeline, &mut presenter, line));
     let options = &presenter.words().predictions["the-number"].options;
@@ -59,7 +59,7 @@ fn each_explanation_follows_the_option_it_is_about() {
 
 #[test]
 fn cyrillic_letters_select_options() {
-    let start = after(3, Language::Ru);
+    let start = after(3, Locale::RUSSIAN);
     for (letter, option) in [("а", 0), ("б", 1), ("Б", 1), ("и", 1), ("с", 2)] {
         let (mut timeline, mut presenter) = start.clone();
         enter(&mut timeline, &mut presenter, letter);
@@ -79,7 +79,7 @@ fn help_is_translated_and_starts_with_the_lesson_commands() {
 
 #[test]
 fn the_pane_keeps_the_instructions_and_leaves_room_for_output() {
-    let (timeline, presenter) = after(1, Language::En);
+    let (timeline, presenter) = after(1, Locale::ENGLISH);
     let mut lab = small_lab(timeline);
     lab.teach(presenter);
     // The first tick wraps the text to the pane.
@@ -111,7 +111,7 @@ fn a_long_challenge_opens_with_its_notice_and_rests_on_its_task() {
     let course = course();
     let (index, entry) = course.find("production-stack").unwrap();
     let (mut timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, None).unwrap();
-    let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En.into(), index + 1);
+    let mut presenter = LessonPresenter::new(guide, entry.words[&Locale::ENGLISH].clone(), Locale::ENGLISH, index + 1);
     for line in include_str!("../../cases/focus/21-first-steps.txt").lines() {
         enter(&mut timeline, &mut presenter, line);
     }
@@ -129,7 +129,7 @@ fn a_long_challenge_opens_with_its_notice_and_rests_on_its_task() {
 
 #[test]
 fn presenter_notes_show_the_answer_and_correctable_votes() {
-    let (timeline, presenter) = after(3, Language::En);
+    let (timeline, presenter) = after(3, Locale::ENGLISH);
     let mut lab = small_lab(timeline);
     lab.present(presenter);
     for key in "aab12cc".chars().map(KeyCode::Char).chain([KeyCode::Backspace]) {
@@ -147,7 +147,7 @@ fn presenter_notes_show_the_answer_and_correctable_votes() {
 fn enter_after_the_summary_requests_the_next_lesson() {
     let lesson = Arc::new(parse_lesson("lesson.toml", &draft::skeleton("short")).unwrap());
     let (mut timeline, guide) = Guide::open(&lesson, None, None).unwrap();
-    let mut presenter = LessonPresenter::new(guide, Arc::default(), Language::En.into(), 1);
+    let mut presenter = LessonPresenter::new(guide, Arc::default(), Locale::ENGLISH, 1);
     presenter.offer_next();
     for line in ["", "docker node ls", ""] {
         enter(&mut timeline, &mut presenter, line);
@@ -164,7 +164,7 @@ fn a_violated_rule_is_reported_before_the_next_command() {
     let text = draft::skeleton("short") + "never = 'ran(\"docker service ls\")'\n";
     let (mut timeline, guide) =
         Guide::open(&Arc::new(parse_lesson("lesson.toml", &text).unwrap()), None, None).unwrap();
-    let mut presenter = LessonPresenter::new(guide, Arc::default(), Language::En.into(), 1);
+    let mut presenter = LessonPresenter::new(guide, Arc::default(), Locale::ENGLISH, 1);
     enter(&mut timeline, &mut presenter, "");
     assert!(enter(&mut timeline, &mut presenter, "docker service ls").contains("`again`"));
     assert_eq!(presenter.guide.flow.phase(), Phase::Broken);

@@ -10,8 +10,8 @@ use swarmlab::internals::lesson::grade::Grader;
 /// Lesson 6 for a student, after the first `lines` entries of `FIRST_STEPS`.
 fn student_at(course: &Course, student: &str, lines: usize) -> (Timeline, LessonPresenter) {
     let Attempt { mut timeline, guide, .. } = Attempt::start(&node_failure(course), None, Some(student), None).unwrap();
-    let text = course.find("node-failure").unwrap().1.words[&Language::En].clone();
-    let mut presenter = LessonPresenter::new(guide, text, Language::En.into(), 6);
+    let text = course.find("node-failure").unwrap().1.words[&Locale::ENGLISH].clone();
+    let mut presenter = LessonPresenter::new(guide, text, Locale::ENGLISH, 6);
     FIRST_STEPS[..lines].iter().for_each(|line| drop(enter(&mut timeline, &mut presenter, line)));
     (timeline, presenter)
 }

@@ -36,11 +36,12 @@ use std::path::Path;
 use std::process::Stdio;
 use std::sync::{Arc, LazyLock};
 use swarmlab::internals::engine::{Duration, Time};
+use swarmlab::internals::i18n::Locale;
 use swarmlab::internals::lesson::grade::{Attempt, Grade, Grader, Outcome, class, marks, personal_seed};
 use swarmlab::internals::lesson::progress::Progress;
 use swarmlab::internals::lesson::trial::validate;
 use swarmlab::internals::lesson::{
-    Course, Guide, InputResult, Language, Lesson, LessonPresenter, Line, Phase, Sources, draft, parse_lesson,
+    Course, Guide, InputResult, Lesson, LessonPresenter, Line, Phase, Sources, draft, parse_lesson,
 };
 use swarmlab::internals::net::HostId;
 use swarmlab::internals::session::{Recording, Session, Timeline};
@@ -81,10 +82,10 @@ fn node_failure(course: &Course) -> Arc<Lesson> {
     course.find("node-failure").and_then(|(_, entry)| entry.lesson.clone()).expect("the lesson loads")
 }
 
-fn open_lesson(course: &Course, language: Language, seed: Option<u64>) -> (Timeline, LessonPresenter) {
+fn open_lesson(course: &Course, language: Locale, seed: Option<u64>) -> (Timeline, LessonPresenter) {
     let (index, entry) = course.find("node-failure").expect("the item exists");
     let (timeline, guide) = Guide::open(&node_failure(course), seed, None).expect("the lesson opens");
-    (timeline, LessonPresenter::new(guide, entry.words[&language].clone(), language.into(), index + 1))
+    (timeline, LessonPresenter::new(guide, entry.words[&language].clone(), language, index + 1))
 }
 
 /// Enters a line in plain mode and returns the lesson's response.
@@ -137,7 +138,7 @@ fn every_bundled_solution_passes_its_checks() {
         let path = format!("{}/lesson.toml", entry.folder);
         let errors = swarmlab::internals::lesson::FileErrors::of(&path, &sources[&path], problems);
         assert!(errors.problems.is_empty(), "{}", errors.render());
-        assert_eq!(entry.words.len(), Language::ALL.len(), "{path}");
+        assert_eq!(entry.words.len(), Locale::all().count(), "{path}");
     }
 }
 
@@ -145,7 +146,7 @@ fn every_bundled_solution_passes_its_checks() {
 #[ignore = "slow"]
 fn plain_mode_transcript_in_each_language() {
     let course = course();
-    for language in Language::ALL {
+    for language in Locale::all() {
         let (mut timeline, mut presenter) = open_lesson(&course, language, None);
         let mut output = presenter.greeting();
         for line in FIRST_STEPS.iter().chain(&["?", "hint", "docker service update --force --quiet web"]) {
@@ -160,7 +161,7 @@ fn plain_mode_transcript_in_each_language() {
 #[ignore = "slow"]
 fn again_and_undo_restart_a_step() {
     let course = course();
-    let (mut timeline, mut presenter) = open_lesson(&course, Language::En, None);
+    let (mut timeline, mut presenter) = open_lesson(&course, Locale::ENGLISH, None);
     for line in &FIRST_STEPS[..8] {
         enter(&mut timeline, &mut presenter, line);
     }
@@ -187,7 +188,7 @@ fn again_and_undo_restart_a_step() {
 #[test]
 fn input_in_the_russian_keyboard_layout_is_recognised() {
     let course = course();
-    let (mut timeline, mut presenter) = open_lesson(&course, Language::Ru, None);
+    let (mut timeline, mut presenter) = open_lesson(&course, Locale::RUSSIAN, None);
     enter(&mut timeline, &mut presenter, "");
     assert!(enter(&mut timeline, &mut presenter, "вщслук ыукмшсу зы цуи").contains("`docker service ps web`"));
     assert!(enter(&mut timeline, &mut presenter, "рште").starts_with("Подсказка 1"));
@@ -285,9 +286,8 @@ fn class_reports_in_every_format() {
         Attempt::unknown("eve", "cannot be read".to_owned()).grade,
     ];
     let grades = grades.map(Attempt::from);
-    let page =
-        |language: Language, index: usize| class::pages(&(&course).into(), &grades, language.into()).remove(index).1;
-    let pages = [page(Language::En, 0), page(Language::Ru, 2)];
+    let page = |language: Locale, index: usize| class::pages(&course, &grades, language).remove(index).1;
+    let pages = [page(Locale::ENGLISH, 0), page(Locale::RUSSIAN, 2)];
     snapshot_settings().bind(|| {
         insta::assert_snapshot!("grades_csv", marks::attempts_csv(&grades));
         insta::assert_snapshot!("grades_junit", marks::attempts_junit(&grades));
@@ -300,13 +300,13 @@ fn class_reports_in_every_format() {
 #[ignore = "slow"]
 fn the_lesson_pane_in_the_terminal_ui() {
     let course = course();
-    for (language, size) in [(Language::En, (80, 24)), (Language::Ru, (80, 24)), (Language::En, (120, 40))] {
+    for (language, size) in [(Locale::ENGLISH, (80, 24)), (Locale::RUSSIAN, (80, 24)), (Locale::ENGLISH, (120, 40))] {
         let (_, entry) = course.find("node-failure").expect("the item exists");
         let (timeline, guide) = Guide::open(&node_failure(&course), None, Some(80)).expect("the lesson opens");
-        let config = Config { words: Messages::for_locale(language.into()), ..Config::default() };
+        let config = Config { words: Messages::for_locale(language), ..Config::default() };
         let mut lab = Lab::new(timeline, config, Vec::new());
         lab.resize(size.0, size.1);
-        lab.teach(LessonPresenter::new(guide, entry.words[&language].clone(), language.into(), 6));
+        lab.teach(LessonPresenter::new(guide, entry.words[&language].clone(), language, 6));
         let mut screens = String::new();
         let mut draw = |lab: &mut Lab| {
             let mut buffer = Buffer::empty(Rect { x: 0, y: 0, width: size.0, height: size.1 });
@@ -399,8 +399,8 @@ fn a_draft_can_be_played() {
         let mut sources = sources();
         sources.retain(|path, _| !path.starts_with("07-drain/"));
         let lesson = parse_lesson("lesson.toml", &text).unwrap_or_else(|errors| panic!("{}", errors.render()));
-        for language in Language::ALL {
-            sources.insert(format!("07-drain/{}.toml", language.code()), draft::placeholders(&lesson, language.into()));
+        for language in Locale::all() {
+            sources.insert(format!("07-drain/{}.toml", language.code()), draft::placeholders(&lesson, language));
         }
         sources.insert("07-drain/lesson.toml".into(), text);
         let (course, errors) = Course::read("lessons", &sources);

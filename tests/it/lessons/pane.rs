@@ -208,9 +208,9 @@ fn the_task_or_the_verdict_is_in_reach_after_every_line() {
     let cases = course.lessons.iter().enumerate().flat_map(|lesson| [(lesson, SMALL), (lesson, LARGE)]);
     for (seed, ((index, entry), size)) in sample(cases.enumerate(), 9) {
         let mut random = rand_chacha::ChaCha8Rng::seed_from_u64(seed as u64);
-        let language = *Language::ALL.choose(&mut random).unwrap();
+        let language = *[Locale::ENGLISH, Locale::RUSSIAN].choose(&mut random).unwrap();
         let (timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, Some(80)).unwrap();
-        let presenter = LessonPresenter::new(guide, entry.words[&language].clone(), language.into(), index + 1);
+        let presenter = LessonPresenter::new(guide, entry.words[&language].clone(), language, index + 1);
         stumble_through(Window::new(timeline, presenter, size), &mut random);
     }
 }
@@ -226,8 +226,7 @@ fn a_hint_does_not_erase_a_failed_attempt() {
     let entry = course.find("rolling-update").unwrap().1;
     for size in [SMALL, LARGE] {
         let attempt = Attempt::reopen(&recording, entry, &sources, Locale::ENGLISH).unwrap();
-        let presenter =
-            LessonPresenter::new(attempt.guide, entry.words[&Language::En].clone(), Language::En.into(), 10);
+        let presenter = LessonPresenter::new(attempt.guide, entry.words[&Locale::ENGLISH].clone(), Locale::ENGLISH, 10);
         let mut window = Window::new(attempt.timeline, presenter, size);
         window.enter("docker service update --image nginx:1.27 blog");
         window.enter("hint");

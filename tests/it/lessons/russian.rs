@@ -220,7 +220,7 @@ fn the_interface_uses_the_terms_of_the_glossary() {
     for term in course().glossary.values() {
         avoided.extend(term.avoid.iter().cloned());
         // Single words, such as `node` and `Drain`, are also Docker's own.
-        let english = term.name[&Language::En].to_lowercase();
+        let english = term.name[&Locale::ENGLISH].to_lowercase();
         if let Some((first, _)) = english.split_once(' ') {
             avoided.push(format!("{first}-сет*"));
             avoided.push(english);

@@ -25,7 +25,7 @@ impl Student {
         let (_, entry) = course.find(folder).unwrap();
         let lesson = entry.lesson.clone().unwrap();
         let (timeline, guide) = Guide::open(&lesson, id.map(|id| personal_seed(id, &lesson.id)), None).unwrap();
-        let mut presenter = LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En.into(), 1);
+        let mut presenter = LessonPresenter::new(guide, entry.words[&Locale::ENGLISH].clone(), Locale::ENGLISH, 1);
         presenter.resize(1_000);
         let mut student = Self { timeline, presenter, course: Arc::new(course) };
         for _ in 0..lesson.step(step).unwrap().0 {

@@ -16,7 +16,7 @@ impl Student {
         let (timeline, guide) = Guide::open(entry.lesson.as_ref().unwrap(), None, None).unwrap();
         Self {
             timeline,
-            presenter: LessonPresenter::new(guide, entry.words[&Language::En].clone(), Language::En.into(), index + 1),
+            presenter: LessonPresenter::new(guide, entry.words[&Locale::ENGLISH].clone(), Locale::ENGLISH, index + 1),
         }
     }
 

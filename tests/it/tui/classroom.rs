@@ -5,7 +5,8 @@ use super::press;
 use super::views::{NORMAL, run, shows, swarm};
 use crate::support::{program, scratch_folder};
 use serde_json::json;
-use swarmlab::internals::lesson::{Guide, Language, LessonPresenter, Phase, draft, parse_lesson};
+use swarmlab::internals::i18n::Locale;
+use swarmlab::internals::lesson::{Guide, LessonPresenter, Phase, draft, parse_lesson};
 use swarmlab::internals::tui::Lab;
 use swarmlab::internals::tui::config::Config;
 
@@ -53,7 +54,7 @@ fn time_runs_on_only_if_waiting_completes_the_step() {
     let text = format!("{}{step}", head.split("[[step]]").next().unwrap());
     let (timeline, guide) = Guide::open(&parse_lesson("lesson.toml", &text).unwrap().into(), None, None).unwrap();
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());
-    lab.teach(LessonPresenter::new(guide, Default::default(), Language::En.into(), 1));
+    lab.teach(LessonPresenter::new(guide, Default::default(), Locale::ENGLISH, 1));
     lab.enter("next");
     lab.enter("hosts");
     assert_eq!(lab.speed(), 0);

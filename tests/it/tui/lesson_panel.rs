@@ -4,7 +4,7 @@ use super::panes::{graphical, send};
 use serde_json::{Value, json};
 use swarmlab::internals::i18n::Locale;
 use swarmlab::internals::lesson::incident::{Catalogue, Exercise, Request};
-use swarmlab::internals::lesson::{Attempt, LessonPresenter, Sources, TranslatedCourse};
+use swarmlab::internals::lesson::{Attempt, Course, LessonPresenter, Sources};
 use swarmlab::internals::session::Session;
 use swarmlab::internals::tui::Lab;
 use swarmlab::internals::tui::config::Config;
@@ -61,9 +61,9 @@ fn lesson(student: Option<&str>) -> Lab {
 fn lesson_of(lesson: &str, text: &str, student: Option<&str>) -> Lab {
     let course = "format = 1\n[points]\nstep = 10\nassisted = 5\nprediction = 2\n[[lesson]]\nid = \"panel\"\n";
     let files = [("course.toml", course), ("01-panel/lesson.toml", lesson), ("01-panel/en.toml", text)];
-    let (course, errors) = TranslatedCourse::read(".", &files.map(|(path, text)| (path.into(), text.into())).into());
+    let (course, errors) = Course::read(".", &files.map(|(path, text)| (path.into(), text.into())).into());
     let entry = &course.lessons[0];
-    let words = course.words(entry, Locale::ENGLISH).unwrap_or_else(|| panic!("{errors:?}"));
+    let words = entry.text(Locale::ENGLISH).unwrap_or_else(|| panic!("{errors:?}"));
     let attempt = Attempt::start(entry.lesson.as_ref().unwrap(), None, student, Some(80)).unwrap();
     let mut lab = Lab::new(attempt.timeline, Config::default(), Vec::new());
     lab.teach(LessonPresenter::new(attempt.guide, words.clone(), Locale::ENGLISH, 1));

@@ -43,7 +43,7 @@ use swarmlab::internals::tui::history::{self, EventHistory};
 use swarmlab::internals::tui::keymap;
 use swarmlab::internals::tui::snapshot::ClusterSnapshot;
 use swarmlab::internals::tui::view::VIEWS;
-use swarmlab::internals::tui::{Choice, Lab, MenuEntries, MenuItem, Welcome, export};
+use swarmlab::internals::tui::{Lab, MenuEntries, MenuItem, Welcome, export};
 
 const SIZES: [(u16, u16); 4] = [(80, 24), (120, 40), (60, 18), (40, 12)];
 
@@ -317,7 +317,7 @@ fn the_start_menu_at_every_size() {
     }
     let enter = keymap::key("enter").expect("valid input");
     assert_eq!(menu.press(&enter, area(SIZES[3])), ControlFlow::Continue(()));
-    assert_eq!(menu.press(&enter, area(SIZES[3])), ControlFlow::Break(Some(MenuItem::Open(Choice::Lesson(1)))));
+    assert_eq!(menu.press(&enter, area(SIZES[3])), ControlFlow::Break(Some(MenuItem::Lesson(1))));
 }
 
 #[test]

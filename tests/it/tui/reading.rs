@@ -10,7 +10,7 @@ use swarmlab::internals::engine::Time;
 use swarmlab::internals::scenario::run::RunOptions;
 use swarmlab::internals::session::Timeline;
 use swarmlab::internals::tui::config::Config;
-use swarmlab::internals::tui::{Choice, Lab, MenuEntries, MenuItem, Welcome, export, keymap};
+use swarmlab::internals::tui::{Lab, MenuEntries, MenuItem, Welcome, export, keymap};
 
 const NARROW: (u16, u16) = (59, 30);
 const WIDE: (u16, u16) = (140, 40);
@@ -165,14 +165,14 @@ fn the_start_menu_is_searched_and_skipped_by_group() {
         ..MenuEntries::default()
     };
     let area = Rect::new(0, 0, NORMAL.0, NORMAL.1);
-    let file = |name: &str| Some(Choice::File(name.into()));
+    let file = |name: &str| Some(MenuItem::File(name.into()));
     for (keys, expected) in [
-        ("/ q u o enter", Some(Choice::Lesson(9))),
+        ("/ q u o enter", Some(MenuItem::Lesson(9))),
         ("/ q u o down enter", file("b.toml")),
         ("/ l o s t space Q enter", file("b.toml")),
         ("/ z z enter down enter", None),
-        ("/ z z esc enter", Some(Choice::Sandbox)),
-        ("tab enter enter", Some(Choice::Lesson(1))),
+        ("/ z z esc enter", Some(MenuItem::Sandbox)),
+        ("tab enter enter", Some(MenuItem::Lesson(1))),
         ("tab tab enter enter", file("a.toml")),
         ("end enter end enter", file("b.toml")),
         ("tab enter esc down enter enter", file("a.toml")),
@@ -183,8 +183,7 @@ fn the_start_menu_is_searched_and_skipped_by_group() {
             menu.draw(&mut Buffer::empty(area));
             menu.press(&keymap::key(name).unwrap(), area)
         });
-        let expected =
-            expected.map_or(ControlFlow::Continue(()), |choice| ControlFlow::Break(Some(MenuItem::Open(choice))));
+        let expected = expected.map_or(ControlFlow::Continue(()), |choice| ControlFlow::Break(Some(choice)));
         assert_eq!(chosen, expected, "{keys}");
     }
 }

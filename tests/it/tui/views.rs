@@ -8,7 +8,7 @@ use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
 use swarmlab::internals::engine::Duration;
 use swarmlab::internals::i18n::Locale;
-use swarmlab::internals::lesson::{Course, Guide, Language, LessonPresenter, LessonText};
+use swarmlab::internals::lesson::{Course, Guide, LessonPresenter, LessonText};
 use swarmlab::internals::scenario::built_in_images;
 use swarmlab::internals::session::{Session, Timeline};
 use swarmlab::internals::swarm::world::WorldConfig;
@@ -286,10 +286,8 @@ fn the_start_menu_counts_the_items_out_of_view() {
 #[test]
 fn labels_and_messages_follow_the_locale() {
     assert!(Locale::all().all(|locale| Messages::for_locale(locale).locale() == locale));
-    let mut lab = open(
-        WorldConfig::swarm(6, 3, 3),
-        Config { words: Messages::for_locale(Language::Ru.into()), ..Config::default() },
-    );
+    let mut lab =
+        open(WorldConfig::swarm(6, 3, 3), Config { words: Messages::for_locale(Locale::RUSSIAN), ..Config::default() });
     press(&mut lab, "esc 2");
     shows(&mut lab, NORMAL, &["Управление", "m1 остаётся лидером (term 2): heartbeat-сообщения приходят вовремя"]);
     assert_eq!(lab.timeline().locale().code(), "ru");
@@ -320,7 +318,7 @@ fn a_lesson_pages_a_long_table_without_moving_the_prompt() {
     let mut lab = Lab::new(timeline, Config::default(), Vec::new());
     lab.resize(NORMAL.0, NORMAL.1);
     let text = LessonText { intro: "Count the tasks.".into(), ..LessonText::default() };
-    lab.teach(LessonPresenter::new(guide, text.into(), Language::En.into(), number));
+    lab.teach(LessonPresenter::new(guide, text.into(), Locale::ENGLISH, number));
     let prompt_row = |lab: &mut Lab| position(&render(lab, NORMAL), "Prompt").1;
     let before = prompt_row(&mut lab);
     run(&mut lab, "docker service scale -d web=8", 15);

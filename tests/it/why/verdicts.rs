@@ -252,8 +252,8 @@ fn both_verdicts_fit_eighty_columns_in_every_language() {
     harness.run(&format!("docker service create -q --name {name} --mode global -p 80:80 nginx"));
     for line in ["link m1 w1 loss=2%", "kill m1", "kill m2; kill m3", "block w1 80; wait 30s"] {
         harness.run(line);
-        for language in swarmlab::internals::lesson::Language::ALL {
-            let config = Config { words: Messages::for_locale(language.into()), ..Config::default() };
+        for language in swarmlab::internals::i18n::Locale::all() {
+            let config = Config { words: Messages::for_locale(language), ..Config::default() };
             let (timeline, _) = swarmlab::internals::session::Timeline::replay(&harness.session.recording()).unwrap();
             let mut lab = Lab::new(timeline, config, Vec::new());
             let mut buffer = ratatui::buffer::Buffer::empty(ratatui::layout::Rect::new(0, 0, 80, 24));

@@ -21,7 +21,7 @@ use crate::observe::why::rules::services::{configuration, obeyed, service, stora
 use crate::observe::why::rules::tasks::{eviction, failure, image, placement};
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::object::{Mode, Service, TaskState};
-use crate::swarm::requests::RequestDetails;
+use crate::swarm::requests::HttpRequest;
 use crate::swarm::world::{Probe, RequestTrace};
 use std::sync::Arc;
 
@@ -270,8 +270,8 @@ fn of_port(cx: &Context<'_>, assessment: &Assessment, request: &Request) -> Opti
     let port = request.port;
     let service = ports::publisher(cx, port).map(|(service, _)| service);
     let address = cx.world.host(request.host).interface;
-    let details = Arc::new(RequestDetails { native: true, ..RequestDetails::default() });
-    let plain = Probe { from: RequestSource::Outside, to: (address, port), entry: None, details };
+    let native = Arc::new(HttpRequest { native: true, ..HttpRequest::default() });
+    let plain = Probe { from: RequestSource::Outside, to: (address, port), entry: None, request: native };
     let probe = failing_probe(cx.world, request).unwrap_or(plain);
     // The survey knows a proxy's routes and every backend, whereas one probe tries one of them.
     let statuses = assessment.statuses.iter().filter(|status| service.is_some_and(|own| *own.name() == status.name));

@@ -137,7 +137,7 @@ impl AccessLogEntry {
     /// Formats the entry in the log format of the container's server.
     pub fn line(&self, container: &Container) -> String {
         let AccessLogEntry { at, from, asked: request, status, bytes } = self;
-        let HttpRequest { method, path, agent } = &**request;
+        let HttpRequest { method, path, agent, .. } = &**request;
         let timestamp = date(at.nanos(), "%d/%b/%Y:%H:%M:%S +0000");
         let common = format!("{from} - - [{timestamp}] \"{method} {path} HTTP/1.1\" {status} {bytes}");
         match container.contents.name.as_str() {

@@ -14,7 +14,7 @@ use crate::swarm::daemon::program::is_last_command;
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
-use crate::swarm::requests::client::{Client, JournalEntry, Pending, PendingOperation};
+use crate::swarm::requests::client::{Client, JournalEntry, PendingOperation};
 use crate::swarm::requests::nc::{self, Listener};
 use crate::swarm::requests::options::Options;
 use crate::swarm::requests::ping::Ping;
@@ -316,8 +316,8 @@ impl<'a> Step<'a, '_> {
         self.record_lookups(new_entries);
         self.mark_volatile_if(name == "nslookup" || self.exec.role != Role::HealthCheck);
         let wake = match pending {
-            Some(Pending { operation: PendingOperation::Moment(at), .. }) => at,
-            Some(pending @ Pending { operation: PendingOperation::Page { to, .. }, .. }) => {
+            Some(PendingOperation::Moment(at)) => at,
+            Some(pending @ PendingOperation::Page { to, .. }) => {
                 self.record_connection(to);
                 self.progress.requests.push((exec.pid, pending));
                 Time::MAX

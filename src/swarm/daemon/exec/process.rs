@@ -18,7 +18,7 @@ use crate::shell::{Disposition, Effect, Environment, Flavor, Grammar, Pid, Shell
 use crate::swarm::api::{ExecRequest, ExecResult, ShellState};
 use crate::swarm::daemon::engine::RunningExec;
 use crate::swarm::daemon::engine::output::Repeat;
-use crate::swarm::requests::client::{JournalEntry, Pending};
+use crate::swarm::requests::client::{JournalEntry, PendingOperation};
 use crate::swarm::rules::Rules;
 use std::cell::Cell;
 
@@ -50,7 +50,7 @@ pub(crate) struct Progress {
     pub written: Option<FileChanges>,
     pub assumptions: Vec<Text>,
     pub heard: Vec<JournalEntry>,
-    pub requests: Vec<(Pid, Pending)>,
+    pub requests: Vec<(Pid, PendingOperation)>,
     /// The arguments with which the image's server was started, and whether it replaced the shell.
     pub server: Option<(Vec<String>, bool)>,
     /// The image's server was killed.

@@ -9,7 +9,7 @@ use crate::swarm::network::connection::{Connection, HttpPage, Outcome};
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::requests::HttpRequest;
-use crate::swarm::requests::client::{Pending, PendingOperation};
+use crate::swarm::requests::client::PendingOperation;
 use crate::swarm::requests::nc::{TCP, UDP};
 use crate::swarm::requests::programs::REDIS_PING;
 use crate::swarm::world::dataplane::NetworkAccess;
@@ -91,10 +91,10 @@ impl World {
     pub(crate) fn send_request(
         &mut self,
         from: RequestSource,
-        pending: Pending,
+        pending: PendingOperation,
         reply_to: RequestOrigin,
     ) -> Option<u64> {
-        let PendingOperation::Page { to, patience: timeouts, on: reuse, what: request_info } = pending.operation else {
+        let PendingOperation::Page { to, patience: timeouts, on: reuse, what: request_info } = pending else {
             return None;
         };
         if request_info.method == UDP {
@@ -113,7 +113,7 @@ impl World {
         }
         let reused = reuse.and_then(|earlier| self.ask_again(earlier, timeouts, reply_to));
         let number = reused.unwrap_or_else(|| self.ask(from, to, timeouts, reply_to));
-        self.env.asking.describe(number, request_info, Arc::new(pending.details));
+        self.env.asking.describe(number, request_info);
         Some(number)
     }
 
@@ -140,12 +140,12 @@ impl World {
         let listener = container.runtime.has_socket(port) || !container.program.own;
         let fails_browser =
             self.env.rules.requests_decide_serving && container.rejects_browsers(open.connection.to.1, port.0);
-        let http = (open.details.native && !fails_browser) || container.speaks_http_on(port.0);
+        let http = (open.request.native && !fails_browser) || container.speaks_http_on(port.0);
         if !listener && http && open.request.method != TCP {
             return false;
         }
         let request_data = open.request.clone();
-        let host = open.details.host.clone().unwrap_or_else(|| open.connection.to.0.to_string());
+        let host = open.request.host.clone().unwrap_or_else(|| open.connection.to.0.to_string());
         let response = |status: u16, text: &str, body: Option<&str>| {
             let file = body.map(|body| body.as_bytes().into());
             Outcome::Answered(Arc::new(HttpPage {
@@ -156,7 +156,7 @@ impl World {
                 seen: client_address,
             }))
         };
-        let HttpRequest { method, path, agent } = &*request_data;
+        let HttpRequest { method, path, agent, .. } = &*request_data;
         let outcome = if listener && *method == TCP {
             self.deliver_to_listener(server, port, path).map_or(Outcome::Reset, |reply| response(200, "", Some(&reply)))
         } else if listener {
@@ -175,7 +175,12 @@ impl World {
         } else if *method != TCP {
             Outcome::Empty
         } else if http && let Some(path) = path.strip_prefix("GET ").and_then(|rest| rest.split_whitespace().next()) {
-            open.request = Arc::new(HttpRequest { path: path.to_owned(), ..HttpRequest::default() });
+            open.request = Arc::new(HttpRequest {
+                method: "GET",
+                path: path.to_owned(),
+                agent: "-",
+                ..HttpRequest::clone(&request_data)
+            });
             return false;
         } else {
             // A response without a body signals to `nc` that the server's reply is not modelled.

@@ -16,7 +16,7 @@ use crate::swarm::daemon::engine::access_log::has_page;
 use crate::swarm::network::connection::{Connection, Outcome};
 use crate::swarm::network::path::{IpvsEntry, PacketOutcome, RequestSource};
 use crate::swarm::network::record::Endpoint;
-use crate::swarm::requests::RequestDetails;
+use crate::swarm::requests::HttpRequest;
 use crate::swarm::requests::activity::Route;
 use crate::swarm::requests::criterion::Criterion;
 use crate::swarm::requests::table::RequestTable;
@@ -43,7 +43,7 @@ pub(crate) struct Probe {
     pub(crate) to: (Ipv4Addr, u16),
     /// Fixes the choice of the first load balancer on the path.
     pub(crate) entry: Option<IpvsEntry>,
-    pub(crate) details: Arc<RequestDetails>,
+    pub(crate) request: Arc<HttpRequest>,
 }
 
 /// Whether the [service works](Criterion::ServiceWorks), whatever the probe's own criterion.
@@ -172,8 +172,8 @@ impl<'a> Prober<'a> {
         let transit = links.clone().fold(Duration::ZERO, |sum, link| sum + (link.latency + link.jitter) * 4);
         let is_lossy = links.any(|link| link.is_lossy());
         let is_simple = responds_alone(container, walk.narrow) && transit + container.behaviour.answers_after < SLOW;
-        let is_accepted = probe.details.criterion.accepts_status(200)
-            && has_page(container, &world.host(by.host).engine.paths, probe.details.server_path());
+        let is_accepted = probe.request.criterion.accepts_status(200)
+            && has_page(container, &world.host(by.host).engine.paths, probe.request.server_path());
         if is_simple && is_accepted && !crosses_dead_link && !container.rejects_browsers(probe.to.1, port) {
             reply.result = ProbeResult::Served;
             reply.status = Some(200);
@@ -222,7 +222,7 @@ impl<'a> Prober<'a> {
         };
         let servers: Vec<_> = routes.filter_map(|route| route.backend).collect();
         self.footprint = self.footprint.take().and_then(|footprint| footprint.with_probe(world, copy, &servers));
-        let word = probe.details.criterion.word(&outcome);
+        let word = probe.request.criterion.word(&outcome);
         ProbeReply { result, outcome: word, status, servers, obstacle: obstacle(copy, &outcome), poor_link }
     }
 }
@@ -305,8 +305,8 @@ impl World {
         let mut connection = Connection::new(probe.from, probe.to, self.now(), Some(timeout));
         connection.entry = probe.entry;
         let open = OpenRequest::new(connection, RequestOrigin::Client(ClientId(0)));
-        let request = Arc::new(probe.details.http_request());
-        self.start_request(OpenRequest { request, details: probe.details.clone(), ..open });
+        let request = Arc::new(probe.request.as_probe());
+        self.start_request(OpenRequest { request, ..open });
         loop {
             if let Some(ClientEvent::Heard { outcome, took, .. }) = self.env.told.pop() {
                 return Some((outcome, took));

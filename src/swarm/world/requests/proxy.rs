@@ -17,8 +17,8 @@ use crate::swarm::network::names::Answer;
 use crate::swarm::network::path::{RequestSource, Step};
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::proxy::{Context, Decision, Forward, Proxy, Report, Request};
+use crate::swarm::requests::HttpRequest;
 use crate::swarm::requests::client::Network;
-use crate::swarm::requests::{HttpRequest, RequestDetails};
 use crate::swarm::store::State;
 use crate::swarm::world::cluster::NO_LEADER;
 use crate::swarm::world::dataplane::NetworkAccess;
@@ -175,13 +175,13 @@ impl World {
         if proxy.is_some_and(|proxy| proxy.is_nginx() && proxy.next_step.is_some()) {
             self.load_nginx(at);
         }
-        let Some(OpenRequest { connection, request, details, .. }) = self.env.asking.open.get(&number) else { return };
+        let Some(OpenRequest { connection, request, .. }) = self.env.asking.open.get(&number) else { return };
         let request = Request {
             method: request.method,
-            target: details.proxy_path.clone().unwrap_or_else(|| request.path.clone()),
-            host: details.host.clone().unwrap_or_else(|| connection.to.0.to_string()),
-            headers: details.headers.clone(),
-            tls: details.tls,
+            target: request.proxy_path.clone().unwrap_or_else(|| request.path.clone()),
+            host: request.host.clone().unwrap_or_else(|| connection.to.0.to_string()),
+            headers: request.headers.clone(),
+            tls: request.tls,
             port: connection.accepted_port,
             client,
         };
@@ -220,7 +220,7 @@ impl World {
             Decision::Redirect(status, url) => Some(HttpPage::redirect(status, &url, at, client)),
         };
         // Such a load would pass although every backend is down.
-        let criterion = self.env.asking.open.get(&number).map(|open| open.details.criterion).unwrap_or_default();
+        let criterion = self.env.asking.open.get(&number).map(|open| open.request.criterion).unwrap_or_default();
         if page.as_ref().is_none_or(|page| criterion.accepts(page))
             && let Some(load) = self.load_at_proxy(number)
         {
@@ -281,12 +281,20 @@ impl World {
         let Request { target, host, headers, tls, .. } = forward.request.clone();
         let scheme = if tls == Some(true) { "https" } else { "http" };
         open.subrequests.push((format!("{scheme}://{}:{}{target}", to.0, to.1).into(), subrequest));
-        let request = Arc::new(HttpRequest { path: target, ..HttpRequest::clone(&open.request) });
-        let details =
-            RequestDetails { host: Some(host), headers, tls, native: forward.native, ..RequestDetails::default() };
+        let (method, agent, native) = (open.request.method, open.request.agent, forward.native);
+        let request = HttpRequest {
+            method,
+            path: target,
+            agent,
+            host: Some(host),
+            headers,
+            tls,
+            native,
+            ..HttpRequest::default()
+        };
         self.env.forwards.insert(number, forward);
         let open = OpenRequest::new(connection, RequestOrigin::Program(number, depth + 1));
-        self.start_request(OpenRequest { request, details: Arc::new(details), ..open });
+        self.start_request(OpenRequest { request: Arc::new(request), ..open });
     }
 
     /// Handles the outcome of a proxy's upstream request.

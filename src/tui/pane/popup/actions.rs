@@ -1,7 +1,6 @@
 //! The menu of actions on the selection, or of faults. Each entry is shown as a command, so that students learn the syntax.
 
 use super::{Context, Request, centred_pane, draw_keys};
-use crate::i18n::t;
 use crate::tui::canvas::{Canvas, Direction, columns};
 use crate::tui::diagram::{DiagramSubject, Entry, EntryKind, Menu};
 use crate::tui::input::KeyEvent;
@@ -12,8 +11,7 @@ use crate::tui::text::wrap_line;
 use crate::tui::theme::{StyleRole, Theme};
 use ratatui::layout::Rect;
 
-/// Command templates, in the same order as their descriptions in `Messages::fault_about` and
-/// [`ActionMenu::of_faults`].
+/// Command templates, in the same order as their descriptions in `Messages::fault_about`.
 const FAULTS: [&str; 19] = [
     "kill HOST",
     "boot HOST",
@@ -87,10 +85,7 @@ impl ActionMenu {
 
     /// An example of each kind of fault.
     pub fn of_faults(labels: &Messages, snapshot: &ClusterSnapshot) -> Self {
-        // The released array cannot grow.
-        let later = [t!(diagram_bad_connection), t!(diagram_link_reset), t!(diagram_heal_all)];
-        let texts = labels.fault_about.map(str::to_owned).into_iter().chain(later.map(|text| labels.render(&text)));
-        let lines = fault_lines(snapshot).into_iter().zip(texts);
+        let lines = fault_lines(snapshot).into_iter().zip(labels.fault_about.map(str::to_owned));
         let entries =
             lines.map(|(line, text)| Entry { kind: EntryKind::Fault, text, command: line.unwrap_or_default() });
         Self { title: labels.faults.to_owned(), entries: entries.collect(), chosen: 0 }

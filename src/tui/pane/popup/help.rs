@@ -4,7 +4,7 @@ use super::{Context, Request, centred_pane, draw_keys, scroll};
 use crate::i18n::t;
 use crate::tui::canvas::Canvas;
 use crate::tui::input::KeyEvent;
-use crate::tui::keymap::{self, Action, Binding, Group, KEYS};
+use crate::tui::keymap::{self, Binding, Group, KEYS};
 use crate::tui::layout::SMALLEST;
 use crate::tui::text::wrap_line;
 use crate::tui::theme::StyleRole;
@@ -68,18 +68,7 @@ impl Help {
             if bindings.peek().is_none() {
                 continue;
             }
-            // Keys without an action share a row, because the help just fits 24 rows.
-            let row = |binding: &Binding| match binding.actions {
-                [(_, Action::Faults, _)] => (
-                    format!("{} {}", cx.keymap.shown(binding), keymap::TRAFFIC_KEY),
-                    t!(live_keys_help).interned(labels.locale()),
-                ),
-                [(_, Action::Compare, _)] => (
-                    format!("{} {}", cx.keymap.shown(binding), keymap::SEEDS_KEY),
-                    t!(seeds_keys_help).interned(labels.locale()),
-                ),
-                _ => (cx.keymap.shown(binding), (binding.about)(labels)),
-            };
+            let row = |binding: &Binding| (cx.keymap.shown(binding), (binding.about)(labels));
             group(title, &mut bindings.map(row));
         }
         // An incident has no views, and cannot be saved as a scenario.

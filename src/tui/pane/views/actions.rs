@@ -10,7 +10,7 @@ use crate::tui::branch::ComparedBranch;
 use crate::tui::canvas::{Direction, DrawResult, Hit, Subject, nearest_item};
 use crate::tui::events::{concerns, describe_record};
 use crate::tui::experiment::{SEEDS, SeedsRequest};
-use crate::tui::keymap::{Action, Keymap, SEEDS_KEY, TRAFFIC_KEY};
+use crate::tui::keymap::{Action, Keymap};
 use crate::tui::messages::Messages;
 use crate::tui::pane::footer::Hint;
 use crate::tui::pane::popup::{Popup, SeedsDialog};
@@ -20,6 +20,7 @@ use ratatui::layout::Position;
 /// What the views need to know of the rest of the UI.
 #[derive(Clone, Copy)]
 pub(in crate::tui) struct Context<'a> {
+    pub keymap: &'a Keymap,
     pub labels: &'static Messages,
     pub timeline: &'a Timeline,
 }
@@ -102,7 +103,7 @@ impl ViewPane {
     }
 
     /// Runs the two policies that the view shows over many seeds.
-    pub fn run_seeds(&self, cx: Context<'_>, keymap: &Keymap) -> Request {
+    pub fn run_seeds(&self, cx @ Context { keymap, .. }: Context<'_>) -> Request {
         let request = match &self.scheduling.comparison {
             Some(comparison) if self.shows_rerun() => {
                 SeedsRequest::new(comparison, cx.timeline.present(), self.scheduling.opened_plan())
@@ -215,7 +216,7 @@ impl ViewPane {
     }
 
     /// What to press while the views have the focus.
-    pub fn hints(&self, cx: Context<'_>, keymap: &Keymap, is_zoomed: bool, is_playing: bool) -> Vec<Hint> {
+    pub fn hints(&self, cx @ Context { keymap, .. }: Context<'_>, is_zoomed: bool, is_playing: bool) -> Vec<Hint> {
         let timeline = cx.timeline;
         let mut actions = vec![(Action::Prompt, t!(footer_prompt))];
         if is_zoomed {
@@ -240,14 +241,17 @@ impl ViewPane {
         let mut hints: Vec<Hint> =
             actions.into_iter().map(|(action, about)| Hint::new(&keymap.key_of(action), about)).collect();
         if self.shows_rerun() {
-            hints.insert(0, Hint::new(SEEDS_KEY, t!(seeds_hint, count = SEEDS.count())));
+            hints.insert(0, Hint::new(&keymap.key_of(Action::Seeds), t!(seeds_hint, count = SEEDS.count())));
         }
         if self.current == CLUSTER
             && !timeline.is_in_lesson()
             && !timeline.is_past()
             && let Some(switch) = self.traffic_switch(timeline)
         {
-            hints.push(Hint::new(TRAFFIC_KEY, cx.labels.render(&switch.label()).to_lowercase().into()));
+            hints.push(Hint::new(
+                &keymap.key_of(Action::Traffic),
+                cx.labels.render(&switch.label()).to_lowercase().into(),
+            ));
         }
         hints
     }

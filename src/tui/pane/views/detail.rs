@@ -12,6 +12,7 @@ use crate::tui::canvas::Subject;
 use crate::tui::comparison::Comparison;
 use crate::tui::events::sentence;
 use crate::tui::experiment::SIDES;
+use crate::tui::keymap::Keymap;
 use crate::tui::messages::Messages;
 use crate::tui::pane::popup::TextDialog;
 use crate::tui::snapshot::ClusterSnapshot;
@@ -201,14 +202,14 @@ impl ViewPane {
     pub fn details(
         &self,
         timeline: &mut Timeline,
-        labels: &Messages,
+        labels: &'static Messages,
+        keymap: &Keymap,
         theme: Theme,
-        subject: Subject,
-        events: bool,
+        (subject, events): (Subject, bool),
         screen: Rect,
     ) -> TextDialog {
         let width = TextDialog::width_in(screen).min(EXPLANATION_WIDTH);
-        let text = self.details_text(timeline, labels, theme, &subject, events, width);
+        let text = self.details_text(timeline, labels, keymap, theme, (&subject, events), width);
         let title = match &subject {
             Subject::Event(event) => labels.render(&t!(ui_event_title, number = event.whole().0)),
             Subject::Entry(number) => labels.render(&t!(ui_entry_title, number)),
@@ -223,13 +224,13 @@ impl ViewPane {
     fn details_text(
         &self,
         timeline: &mut Timeline,
-        labels: &Messages,
+        labels: &'static Messages,
+        keymap: &Keymap,
         theme: Theme,
-        subject: &Subject,
-        events: bool,
+        (subject, events): (&Subject, bool),
         width: u16,
     ) -> String {
-        let cx = self.context(timeline, labels, false);
+        let cx = self.context(super::Context { labels, keymap, timeline }, false);
         match subject {
             Subject::Event(number) => return event_details(&cx, *number),
             Subject::Entry(index) => {

@@ -120,7 +120,7 @@ pub(super) fn volume_style(volume: &VolumeTag) -> StyleRole {
 /// A host's side of the partition, the hosts that it cannot send to, and its blocked ports. Empty if it has none.
 pub(super) fn badge(cx: &Panel<'_>, theme: Theme, host: HostId) -> String {
     let topology = &cx.inventory.topology;
-    let (net, wall) = (&cx.world.env.net, theme.symbols().wall);
+    let (net, wall) = (&cx.world.env.net, theme.glyphs.wall);
     let side = topology.side_of(host).map(side_name);
     let cuts = topology.cuts[topology.cuts.partition_point(|(from, _)| *from < host)..].iter();
     let cuts = cuts.take_while(|(from, _)| *from == host).take(MAX_NAMES);
@@ -175,7 +175,7 @@ fn network_faults(cx: &Panel<'_>, theme: Theme, room: u16) -> Option<Spans> {
     }
     let [fullest, long] = [fullest, long].map(|parts| cx.words.render(&Text::join(parts, "; ")));
     let text = fitting([fullest, long, short.join("; ")], room.saturating_sub(2));
-    (!short.is_empty()).then(|| vec![(format!("{} {text}", theme.symbols().wall), StyleRole::Bad)])
+    (!short.is_empty()).then(|| vec![(format!("{} {text}", theme.glyphs.wall), StyleRole::Bad)])
 }
 
 /// The totals of the current requests with the time at which they began, followed by the latest outcomes.

@@ -174,9 +174,9 @@ impl<'a> Picture<'a> {
 
     /// The arrow into the stop of this index. Without a backend, the request has ended at the first stop after the client.
     fn arrow(&self, theme: Theme, index: usize, length: usize) -> (String, StyleRole) {
-        let thick = theme.symbols().double_border[0].repeat(length - 1);
+        let thick = theme.glyphs.double_border[0].repeat(length - 1);
         match index {
-            _ if self.request.backend.is_some() => (thick + theme.symbols().flow[0], StyleRole::Focus),
+            _ if self.request.backend.is_some() => (thick + theme.glyphs.flow[0], StyleRole::Focus),
             1 => (thick + theme.glyphs.down, StyleRole::Bad),
             _ => (theme.glyphs.border[0].repeat(length), StyleRole::Ghost),
         }
@@ -204,7 +204,7 @@ impl<'a> Picture<'a> {
             return x;
         }
         let (line, style) = match self.request.backend {
-            Some(_) => (canvas.theme.symbols().double_border[0], StyleRole::Focus),
+            Some(_) => (canvas.theme.glyphs.double_border[0], StyleRole::Focus),
             None => (canvas.theme.glyphs.border[0], StyleRole::Ghost),
         };
         x = canvas.text(x, area.y + 2, area.right(), &line.repeat(gap / 2), style);
@@ -260,25 +260,22 @@ impl<'a> Picture<'a> {
         let names: Vec<String> = shown.iter().map(|backend| self.label(backend)).collect();
         let name_width = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
         let [thin, _, top, _, _, bottom] = theme.glyphs.border;
-        let thick = theme.symbols().double_border[0];
+        let thick = theme.glyphs.double_border[0];
         for (index, (backend, name)) in shown.iter().zip(names).enumerate() {
             let is_last = index + 1 == shown.len();
             let trunk = match index {
                 _ if is_single => thick,
                 0 if beside => top,
                 1 if beside && is_last => theme.glyphs.tick,
-                1 if beside => theme.symbols().crossing,
+                1 if beside => theme.glyphs.crossing,
                 _ if is_last => bottom,
-                _ => theme.symbols().branch,
+                _ => theme.glyphs.branch,
             };
             let is_on_path = chosen.is_some_and(|end| (joint.min(end)..=joint.max(end)).contains(&index));
             let has_failed = self.failure.as_ref().is_some_and(|other| other.backend == Some(backend.endpoint));
             let branch = if self.is_chosen(backend) {
                 let is_served = self.request.progress == Progress::Served;
-                (
-                    format!("{thick}{}", if is_served { theme.symbols().flow[0] } else { theme.glyphs.down }),
-                    self.style(),
-                )
+                (format!("{thick}{}", if is_served { theme.glyphs.flow[0] } else { theme.glyphs.down }), self.style())
             } else if has_failed {
                 (format!("{thin}{}", theme.glyphs.down), StyleRole::Bad)
             } else if matches!(backend.state, BackendState::Removed | BackendState::Unlisted) {

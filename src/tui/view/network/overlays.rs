@@ -41,7 +41,7 @@ fn tree(cx: &ViewContext<'_>, theme: Theme, members: &[OverlayMember], room: u16
     let [thin, vertical, .., bottom] = theme.glyphs.border;
     let mut lines = Vec::new();
     for (number, member) in (1..).zip(members) {
-        let (branch, trunk) = if number == members.len() { (bottom, " ") } else { (theme.symbols().branch, vertical) };
+        let (branch, trunk) = if number == members.len() { (bottom, " ") } else { (theme.glyphs.branch, vertical) };
         let name =
             if member.service.is_empty() { cx.words.render(&t!(ui_unmanaged)) } else { member.service.to_string() };
         let mut line = vec![(format!("{branch}{thin} "), StyleRole::Line), (name, StyleRole::Strong)];

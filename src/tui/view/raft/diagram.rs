@@ -84,7 +84,7 @@ impl<'a> Diagram<'a> {
         for (number, group) in self.partitions.iter().enumerate() {
             if number > 0 {
                 for y in area.y..area.y + self.height() {
-                    canvas.text(x, y, x + 1, canvas.theme.symbols().wall, StyleRole::Bad);
+                    canvas.text(x, y, x + 1, canvas.theme.glyphs.wall, StyleRole::Bad);
                 }
                 x += 1;
             }
@@ -95,7 +95,7 @@ impl<'a> Diagram<'a> {
     }
 
     fn draw_partition(&self, canvas: &mut Canvas<'_>, area: Rect, group: &[&MemberRow<'_>], slot: u16) {
-        let (symbols, border) = (canvas.theme.symbols(), canvas.theme.glyphs.border);
+        let (symbols, border) = (canvas.theme.glyphs, canvas.theme.glyphs.border);
         let active =
             group.iter().copied().filter(|member| matches!(member.role(), Some(Role::Leader | Role::Candidate)));
         let sender = active.max_by_key(|member| (member.role() == Some(Role::Leader), member.term()));
@@ -196,7 +196,7 @@ impl<'a> Diagram<'a> {
             // A heartbeat resets the follower's timer, and the next tick advances it: the label pulses between the two.
             Some(sender) if raft.leader() == sender.id() && raft.election_elapsed() <= 1 => {
                 let style = if raft.election_elapsed() == 0 { StyleRole::Leader } else { StyleRole::Quiet };
-                (canvas.theme.symbols().heartbeat, t!(ui_heartbeat), style)
+                (canvas.theme.glyphs.heartbeat, t!(ui_heartbeat), style)
             }
             Some(_) => no_heartbeat,
         };

@@ -12,11 +12,11 @@ pub(in crate::observe::why) fn external_requests(
 ) -> Vec<Probe> {
     let table = cx.world.env.requests();
     let last = table.last_external.iter().filter(|sent| selects(sent));
-    let last = last.map(|sent| (sent.from, sent.to, &sent.details));
+    let last = last.map(|sent| (sent.from, sent.to, &sent.request));
     let loads = table.loads.values().filter(|load| load.balancer.is_none());
-    let all = last.chain(loads.map(|load| (load.parameters.from, load.parameters.to, &load.details)));
+    let all = last.chain(loads.map(|load| (load.parameters.from, load.parameters.to, &load.request)));
     all.filter(|(from, ..)| !matches!(from, RequestSource::Container(_)))
-        .map(|(from, to, details)| Probe { from, to, entry: None, details: details.clone() })
+        .map(|(from, to, request)| Probe { from, to, entry: None, request: request.clone() })
         .collect()
 }
 
