@@ -194,7 +194,7 @@ impl Lab {
         loop {
             match self.session.0.run_terminal(terminal, deadline) {
                 Stop::Idle => return self.finish(terminal, lines),
-                Stop::Wants => {
+                Stop::NeedsFile => {
                     self.session.0.refuse_file_requests("a Lab has no real files or terminal; use `put_file`")
                 }
                 Stop::Broken(reason) => return Err(self.error(reason)),

@@ -145,7 +145,7 @@ pub enum Stop {
     /// Every terminal is at its prompt.
     Idle,
     /// A terminal needs input from the front end: see [`Session::file_requests`].
-    Wants,
+    NeedsFile,
     /// An invariant was violated or a limit was reached, as the message describes.
     Broken(String),
 }
@@ -353,7 +353,7 @@ impl Session {
         if self.edited_file(id).is_some() {
             return self.on_editor_input(id, content);
         }
-        self.record_input(Input::HandIn { terminal: id, content: content.clone() });
+        self.record_input(Input::LocalFile { terminal: id, content: content.clone() });
         self.on_input_supplied(id, content);
         self.run_terminals();
     }
@@ -406,7 +406,7 @@ impl Session {
             return false;
         }
         self.sync_shared_folders();
-        if !self.world.env.told.is_empty() {
+        if !self.world.env.client_events.is_empty() {
             self.route_client_events();
         }
         if !self.busy.is_empty() {
@@ -459,7 +459,7 @@ impl Session {
             });
         }
         match stop {
-            Stop::Reached if self.needs_front_end() => Stop::Wants,
+            Stop::Reached if self.needs_front_end() => Stop::NeedsFile,
             Stop::Reached if self.is_idle(id) => Stop::Idle,
             stop => stop,
         }
@@ -483,7 +483,7 @@ impl Session {
         let client = match &event {
             ClientEvent::Answer { client, .. }
             | ClientEvent::Timer { client, .. }
-            | ClientEvent::Heard { client, .. } => *client,
+            | ClientEvent::RequestEnded { client, .. } => *client,
         };
         if let ClientEvent::Answer { number, answer, .. } = &event {
             self.writes.answered(client, *number, answer);

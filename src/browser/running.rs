@@ -270,7 +270,8 @@ impl Running {
         let timeline = self.lab.timeline();
         let recording = timeline.recording();
         let files = name_list(&recording.imported_files(), NAMED_FILES);
-        let handed_in = |entry: &session::Entry| matches!(entry.input, session::Input::HandIn { content: Ok(_), .. });
+        let handed_in =
+            |entry: &session::Entry| matches!(entry.input, session::Input::LocalFile { content: Ok(_), .. });
         Snapshot {
             recording: recording.to_text(),
             at: viewed_time(&self.lab),

@@ -349,14 +349,14 @@ impl<'a> ShellFrontend<'a> {
                 self.autosave();
                 return continues;
             }
-            Ok(EnterOutcome::Told(text)) => {
+            Ok(EnterOutcome::Output(text)) => {
                 // Show the remaining output of any command that this line interrupted.
                 self.show_output();
                 out!("{text}");
                 self.status = Some(0);
             }
             Ok(EnterOutcome::Aside { session, terminal }) => self.run_in_past(*session, terminal),
-            Ok(EnterOutcome::Asks) => {
+            Ok(EnterOutcome::NeedsFork) => {
                 if self.confirm_fork() {
                     let kept = self.timeline.fork_at(self.terminal).kept;
                     outln!("{}", t!(prompt_forked, kept).render(self.timeline.locale()));
@@ -459,7 +459,7 @@ impl<'a> ShellFrontend<'a> {
                     self.status = Some(1);
                     return false;
                 }
-                Stop::Reached | Stop::Wants => {}
+                Stop::Reached | Stop::NeedsFile => {}
             }
             if watched {
                 self.autosave();

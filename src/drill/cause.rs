@@ -70,7 +70,7 @@ pub(super) fn of_containers<'a>(
 
 fn has_removed_option(container: &Container) -> bool {
     container
-        .said
+        .last_output
         .last()
         .is_some_and(|(_, line)| line.trim().ends_with("deprecated install configuration option found"))
 }

@@ -188,10 +188,10 @@ impl Case<'_> {
         if let Some(error) = &container.error {
             return self.names_unknown_file(error).then(unknown_file);
         }
-        if let Some((_, error)) = container.said.iter().find(|(_, line)| line.starts_with("nginx: [emerg]")) {
+        if let Some((_, error)) = container.last_output.iter().find(|(_, line)| line.starts_with("nginx: [emerg]")) {
             return self.rejected_configuration(error);
         }
-        if container.runtime.refusal.is_some() && container.said.iter().any(|(_, line)| is_placeholder(line)) {
+        if container.runtime.refusal.is_some() && container.last_output.iter().any(|(_, line)| is_placeholder(line)) {
             return Some("it reads a file whose name the drill has replaced with a placeholder".into());
         }
         if container.program.own || container.oom_killed || !container.script || ends_in_failure(&command) {
@@ -211,7 +211,7 @@ impl Case<'_> {
             let reason = program.map(|program| format!("`{program}` is not simulated"));
             return reason.filter(|_| !converged || !(service.is_job() || service.role.setup));
         }
-        let error = container.said.iter().rfind(|(stderr, text)| *stderr && !text.starts_with(NOTICE));
+        let error = container.last_output.iter().rfind(|(stderr, text)| *stderr && !text.starts_with(NOTICE));
         let error = error.map_or("", |(_, text)| text);
         let lowercase = error.to_lowercase();
         if lowercase.contains("permission denied") || lowercase.contains("not permitted") {
@@ -230,7 +230,7 @@ impl Case<'_> {
             return None;
         }
         let is_unsupported =
-            container.said.iter().any(|(_, text)| text.starts_with(NOTICE) && text.contains("not modelled"));
+            container.last_output.iter().any(|(_, text)| text.starts_with(NOTICE) && text.contains("not modelled"));
         // Every mounted file whose content is unknown is a folder here.
         let is_pathless = error.is_empty() || lowercase.ends_with("is a directory");
         let misses_output = lowercase.contains("no such file").then(|| self.skipped_application()).flatten();

@@ -21,11 +21,11 @@ pub enum Phase {
     /// Before the first step.
     Intro,
     /// Waiting for an answer to the prediction with this index.
-    Asks(usize),
+    Prediction(usize),
     /// Waiting for the student to inject the fault.
     Ready,
     /// The step is in progress.
-    Works,
+    Task,
     /// A rule was violated, so the step must be restarted.
     Broken,
     /// The step is done.
@@ -160,7 +160,7 @@ impl Flow {
 
     /// Whether the student has yet to solve a challenge, and has not been shown its answer.
     pub(crate) fn is_in_challenge(&self) -> bool {
-        matches!(self.phase, Phase::Asks(_) | Phase::Ready | Phase::Works | Phase::Broken)
+        matches!(self.phase, Phase::Prediction(_) | Phase::Ready | Phase::Task | Phase::Broken)
             && self.step().is_some_and(|step| step.challenge)
             && !self.was_answer_shown(self.step_index)
     }
@@ -233,7 +233,7 @@ impl Flow {
 
     /// What the next step must preserve and has been lost by now, one sentence each.
     pub(super) fn early_losses(&self, session: &Session) -> Vec<Text> {
-        if matches!(self.phase, Phase::Works | Phase::Broken | Phase::Over) {
+        if matches!(self.phase, Phase::Task | Phase::Broken | Phase::Over) {
             return Vec::new();
         }
         // The loss may have followed the end of its command, which is when the flow last looked.
@@ -249,7 +249,7 @@ impl Flow {
 
     /// Whether an earlier release may have completed the step by now, so that its recording continues with `next`.
     fn was_held(&self) -> bool {
-        self.phase == Phase::Works && self.evaluator.as_ref().is_some_and(StepEvaluator::was_held)
+        self.phase == Phase::Task && self.evaluator.as_ref().is_some_and(StepEvaluator::was_held)
     }
 
     /// The current step's index, or `None` when all are done.
@@ -264,7 +264,7 @@ impl Flow {
 
     /// The prediction that waits for an answer.
     pub(super) fn open_prediction(&self) -> Option<&Prediction> {
-        let Phase::Asks(index) = self.phase else { return None };
+        let Phase::Prediction(index) = self.phase else { return None };
         self.step()?.predictions.get(index)
     }
 
@@ -331,7 +331,7 @@ impl Flow {
     }
 
     fn evaluate(&mut self, session: &Session) {
-        if self.phase != Phase::Works {
+        if self.phase != Phase::Task {
             if session.done() != self.commands_checked {
                 self.find_early_losses(session);
             }
@@ -377,9 +377,9 @@ impl Flow {
     fn find_early_losses(&mut self, session: &Session) {
         self.commands_checked = session.done();
         let next = match self.phase {
-            Phase::Intro | Phase::Asks(_) | Phase::Ready => self.step_index,
+            Phase::Intro | Phase::Prediction(_) | Phase::Ready => self.step_index,
             Phase::Done => self.step_index + 1,
-            Phase::Works | Phase::Broken | Phase::Over => return,
+            Phase::Task | Phase::Broken | Phase::Over => return,
         };
         let keep = self.lesson.steps.get(next).and_then(|step| step.rules.last()).and_then(Keep::of_rule);
         if let Some(keep) = keep.filter(|_| self.early_losses.is_empty()) {
@@ -404,19 +404,19 @@ impl Flow {
         match (directive, self.phase) {
             (Directive::Next(_), Phase::Intro) => self.enter(0, session),
             (Directive::Next(_), Phase::Done) => self.enter(self.step_index + 1, session),
-            (Directive::Next(_), Phase::Works) if self.was_held() => {
+            (Directive::Next(_), Phase::Task) if self.was_held() => {
                 self.evaluator.iter_mut().for_each(|evaluator| evaluator.complete(session));
                 self.evaluate(session);
                 self.enter(self.step_index + 1, session);
             }
-            (Directive::Next(_), Phase::Works | Phase::Broken) => self.missed_step = true,
+            (Directive::Next(_), Phase::Task | Phase::Broken) => self.missed_step = true,
             (Directive::Help { step, hints, assisted }, _) => {
                 if let Some(record) = self.lesson.step(&step).and_then(|(index, _)| self.records.get_mut(index)) {
                     record.hints = record.hints.max(hints);
                     record.assisted |= assisted;
                 }
             }
-            (Directive::Answer { prediction, option, confidence }, Phase::Asks(index)) => {
+            (Directive::Answer { prediction, option, confidence }, Phase::Prediction(index)) => {
                 self.answer(index, &prediction, &option, confidence, session);
             }
             (Directive::FirstAnswer { prediction, option, confidence }, _) => {
@@ -436,7 +436,7 @@ impl Flow {
             (Directive::AnswerShown(step), _) => {
                 self.answers_shown.extend(self.lesson.step(&step).map(|(index, _)| index))
             }
-            (Directive::Solution, Phase::Asks(_) | Phase::Ready | Phase::Works | Phase::Broken) => {
+            (Directive::Solution, Phase::Prediction(_) | Phase::Ready | Phase::Task | Phase::Broken) => {
                 self.records.get_mut(self.step_index).into_iter().for_each(|record| record.assisted = true);
             }
             _ => {}
@@ -473,7 +473,7 @@ impl Flow {
     fn prepare(&mut self, session: &Session) {
         let record = &self.records[self.step_index];
         match record.answers.iter().position(Option::is_none) {
-            Some(unanswered) => self.phase = Phase::Asks(unanswered),
+            Some(unanswered) => self.phase = Phase::Prediction(unanswered),
             None if self.lesson.steps[self.step_index].fault.is_some() => self.phase = Phase::Ready,
             None => self.begin(session),
         }
@@ -485,6 +485,6 @@ impl Flow {
         self.own = Arc::new(self.own.during(&self.lesson, self.step_index));
         let (teacher, own) = (self.lesson_terminal, self.own.clone());
         self.evaluator = Some(StepEvaluator::begin_in_lesson(step, session, teacher, own, baseline, losses));
-        self.phase = Phase::Works;
+        self.phase = Phase::Task;
     }
 }

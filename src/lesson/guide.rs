@@ -275,7 +275,7 @@ impl Guide {
 
     /// Advances time while the step is in progress.
     pub fn work(&mut self, timeline: &mut Timeline, until: Time) -> Stop {
-        self.run_while(timeline, until, |flow| flow.phase() == Phase::Works)
+        self.run_while(timeline, until, |flow| flow.phase() == Phase::Task)
     }
 
     fn run_while(&mut self, timeline: &mut Timeline, until: Time, condition: impl Fn(&Flow) -> bool) -> Stop {
@@ -316,7 +316,7 @@ impl Guide {
 
     /// Answers the current prediction with an option index and a confidence from 1 to 3.
     pub fn answer(&mut self, timeline: &mut Timeline, option: usize, confidence: u8) {
-        let Phase::Asks(index) = self.flow.phase() else { return };
+        let Phase::Prediction(index) = self.flow.phase() else { return };
         let prediction = self.flow.step().and_then(|step| step.predictions.get(index));
         let note = prediction.and_then(|prediction| {
             let option = prediction.options.get(option)?;

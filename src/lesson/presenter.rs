@@ -50,7 +50,7 @@ pub const IDLE_ADVANCE: Duration = Duration::from_secs(10);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum InputResult {
     /// The line was a lesson command, with this response.
-    Told(String),
+    Output(String),
     /// The line should be passed to the lab.
     Lab,
 }
@@ -233,12 +233,12 @@ impl LessonPresenter {
     pub(crate) fn footer(&self) -> String {
         let footer = match self.guide.flow.phase() {
             _ if !self.is_framed() || self.is_blocked() => return String::new(),
-            Phase::Works if self.is_incident() => t!(incident_commands),
+            Phase::Task if self.is_incident() => t!(incident_commands),
             Phase::Intro => {
                 Text::join([t!(lesson_minutes, minutes = self.guide.flow.lesson.minutes), t!(lesson_begin)], ". ")
             }
-            Phase::Asks(_) if self.answer.is_none() => t!(lesson_choose),
-            Phase::Works | Phase::Broken => t!(lesson_commands),
+            Phase::Prediction(_) if self.answer.is_none() => t!(lesson_choose),
+            Phase::Task | Phase::Broken => t!(lesson_commands),
             Phase::Done => t!(lesson_continue),
             _ => return String::new(),
         };
@@ -341,29 +341,29 @@ impl LessonPresenter {
         self.commands_seen = timeline.present().done();
         if timeline.is_past() {
             return if typed.is_empty() {
-                InputResult::Told(format!("{}\n", self.message(t!(lesson_past))))
+                InputResult::Output(format!("{}\n", self.message(t!(lesson_past))))
             } else {
                 InputResult::Lab
             };
         }
         let goes_on = typed != "?" && (typed.chars().count() <= 1 || matches!(word.as_str(), "next" | "goal"));
         if goes_on && self.early_loss(timeline).is_some() {
-            return InputResult::Told(self.repeat_step(timeline));
+            return InputResult::Output(self.repeat_step(timeline));
         }
-        if let Phase::Asks(index) = self.guide.flow.phase() {
+        if let Phase::Prediction(index) = self.guide.flow.phase() {
             if let Some(response) = self.handle_answer(timeline, index, typed) {
-                return InputResult::Told(if self.draws_state() { String::new() } else { response });
+                return InputResult::Output(if self.draws_state() { String::new() } else { response });
             }
             // No command is a single letter, so treat it as an invalid answer.
             if typed.chars().count() == 1 && typed != "?" {
                 let question = if self.draws_state() { String::new() } else { self.question(index) };
-                return InputResult::Told(format!("{}\n\n{question}", self.message(t!(lesson_no_option))));
+                return InputResult::Output(format!("{}\n\n{question}", self.message(t!(lesson_no_option))));
             }
         }
-        let awaiting_answer = matches!(self.guide.flow.phase(), Phase::Asks(_));
+        let awaiting_answer = matches!(self.guide.flow.phase(), Phase::Prediction(_));
         if awaiting_answer && matches!(word.as_str(), "goal" | "g" | "hint" | "h" | "solution" | "task" | "t") {
             let is_task = word.starts_with('t');
-            return InputResult::Told(if is_task { self.repeat_step(timeline) } else { self.answer_first(timeline) });
+            return InputResult::Output(if is_task { self.repeat_step(timeline) } else { self.answer_first(timeline) });
         }
         let response = match word.as_str() {
             "" | "next" | "n" => self.advance(timeline),
@@ -399,7 +399,7 @@ impl LessonPresenter {
                 None => return InputResult::Lab,
             },
         };
-        InputResult::Told(response)
+        InputResult::Output(response)
     }
 
     /// Returns the lesson's response, if any, after a lab command has finished.
@@ -467,7 +467,7 @@ impl LessonPresenter {
                 }
             }
             // In the terminal UI, time already advances.
-            Phase::Works if self.live => {
+            Phase::Task if self.live => {
                 self.reconsider(timeline);
                 if self.has_panel() {
                     return self.setback_text(timeline);
@@ -480,10 +480,10 @@ impl LessonPresenter {
                 }
             }
             // In plain mode, advance the time so that the student need not type `wait`.
-            Phase::Works => {
+            Phase::Task => {
                 let until = timeline.now() + IDLE_ADVANCE;
                 self.guide.work(timeline, until);
-                if self.guide.flow.phase() == Phase::Works {
+                if self.guide.flow.phase() == Phase::Task {
                     let passed = self.message(t!(lesson_time_advanced, seconds = IDLE_ADVANCE.as_secs()));
                     return format!("{passed}\n\n{}", self.answer_goal(timeline));
                 }
@@ -492,7 +492,7 @@ impl LessonPresenter {
                 self.next = Next::Requested;
                 return String::new();
             }
-            Phase::Asks(_) | Phase::Broken | Phase::Over => {}
+            Phase::Prediction(_) | Phase::Broken | Phase::Over => {}
         }
         self.review_ending(timeline);
         self.render_phase(timeline, false)

@@ -47,7 +47,7 @@ impl Player {
     /// Enters the next step if the last is done, answers its predictions and triggers its fault.
     pub(super) fn begin_step(&mut self) {
         self.guide.next(&mut self.timeline);
-        while let Phase::Asks(_) = self.phase() {
+        while let Phase::Prediction(_) = self.phase() {
             self.guide.answer(&mut self.timeline, 0, 1);
         }
         self.guide.release(&mut self.timeline);
@@ -70,8 +70,8 @@ impl Player {
         } else if !matches!(guide.enter(timeline, learner, text), Ok(EnterOutcome::Begun)) {
             return false;
         }
-        let patience = guide.flow.step().map_or(LINE_TIMEOUT, |step| step.within);
-        let stop = guide.run_terminal(timeline, learner, started + patience);
+        let timeout = guide.flow.step().map_or(LINE_TIMEOUT, |step| step.within);
+        let stop = guide.run_terminal(timeline, learner, started + timeout);
         if stop == Stop::Reached && timeline.present().terminal(learner).docker_client().is_none() {
             guide.run_terminal(timeline, learner, started + LINE_TIMEOUT);
         }
@@ -96,7 +96,7 @@ impl Player {
             self.type_line(&switch);
         }
         for line in lines {
-            if self.phase() == Phase::Works {
+            if self.phase() == Phase::Task {
                 self.type_line(&self.guide.text(&self.timeline, line));
             }
         }
@@ -104,7 +104,7 @@ impl Player {
 
     /// Waits for the step to end, for at most its time limit.
     pub(super) fn wait(&mut self) {
-        if let Some(step) = self.guide.flow.step().filter(|_| self.phase() == Phase::Works) {
+        if let Some(step) = self.guide.flow.step().filter(|_| self.phase() == Phase::Task) {
             let until = self.timeline.now() + step.within;
             self.guide.work(&mut self.timeline, until);
         }
@@ -117,7 +117,7 @@ impl Player {
         self.wait();
         let queries = lines.iter().rposition(changes_something).map_or(0, |last| last + 1);
         for line in &lines[queries..] {
-            if self.phase() == Phase::Works && !line.only_waits() {
+            if self.phase() == Phase::Task && !line.only_waits() {
                 self.type_line(&self.guide.text(&self.timeline, line));
             }
         }
@@ -125,7 +125,7 @@ impl Player {
 
     /// Presses Tab and Enter until the step ends or its time limit has passed. Returns the different lines that were typed.
     pub(super) fn follow_suggestions(&mut self) -> Vec<String> {
-        let (mut typed, mut patience) = (Vec::new(), self.guide.flow.step().map_or(Duration::ZERO, |step| step.within));
+        let (mut typed, mut timeout) = (Vec::new(), self.guide.flow.step().map_or(Duration::ZERO, |step| step.within));
         for _ in 0..MAX_ENTERS {
             match Suggestions::of(&self.guide, &self.timeline).offer() {
                 Some(line) => {
@@ -136,8 +136,8 @@ impl Player {
                         typed.push(line);
                     }
                 }
-                None if self.phase() == Phase::Works && patience > Duration::ZERO => {
-                    patience -= IDLE_ADVANCE;
+                None if self.phase() == Phase::Task && timeout > Duration::ZERO => {
+                    timeout -= IDLE_ADVANCE;
                     let until = self.timeline.now() + IDLE_ADVANCE;
                     self.guide.work(&mut self.timeline, until);
                 }

@@ -51,7 +51,7 @@ pub struct Restored {
 /// Whether a recording ends in a step that its own model may have completed with another answer of `why`.
 fn may_need_other_why(recording: &Recording, flow: &Flow) -> bool {
     !Rules::of_model(&recording.model).why_has_one_answer
-        && flow.phase() == Phase::Works
+        && flow.phase() == Phase::Task
         && flow.evaluator().is_some_and(|evaluator| evaluator.missed_why)
 }
 
@@ -192,7 +192,7 @@ impl Restored {
             Input::Resize { terminal, .. }
             | Input::Typed { terminal, .. }
             | Input::Interrupt { terminal }
-            | Input::HandIn { terminal, .. } => is_open(terminal),
+            | Input::LocalFile { terminal, .. } => is_open(terminal),
             Input::Put { .. } => true,
         };
         exists
@@ -212,14 +212,14 @@ impl Restored {
         pacer.run_to(session, next.at.at, &mut |session| flow.follow(session))?;
         let Some(step) = flow.step().cloned() else { return Ok(true) };
         let deadline = session.world().now() + step.within;
-        while flow.phase() == Phase::Works && session.world().now() < deadline {
+        while flow.phase() == Phase::Task && session.world().now() < deadline {
             pacer.run_while(session, RETRY_INTERVAL, &mut |session| {
                 flow.follow(session);
-                flow.phase() == Phase::Works
+                flow.phase() == Phase::Task
             })?;
             // A query counts only if the rest of the check already holds, so repeat it as the student would have.
             if let Some(query @ Input::Typed { terminal, .. }) = &last_query
-                && flow.phase() == Phase::Works
+                && flow.phase() == Phase::Task
                 && session.is_idle(*terminal)
             {
                 session.apply_recorded(query)?;
@@ -242,7 +242,7 @@ impl Restored {
             flow.follow(session);
             let busy = session.terminals().iter().any(|terminal| terminal.id != flow.teacher() && !terminal.is_idle());
             let settling = flow.evaluator().is_some_and(|evaluator| evaluator.lasts_until().is_some());
-            flow.phase() == Phase::Works && (busy || settling)
+            flow.phase() == Phase::Task && (busy || settling)
         })
     }
 }

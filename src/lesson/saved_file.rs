@@ -27,7 +27,7 @@ pub(super) fn of_import(path: &str, content: &[u8]) -> Vec<String> {
 
 /// The command for an input of `session`, if an editor saved a file with it.
 pub(super) fn of_input(session: &Session, index: usize) -> Option<String> {
-    let Input::HandIn { content: Ok(content), .. } = &session.inputs().get(index)?.input else { return None };
+    let Input::LocalFile { content: Ok(content), .. } = &session.inputs().get(index)?.input else { return None };
     command(session.saved_file(index)?, content)
 }
 

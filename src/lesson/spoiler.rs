@@ -44,7 +44,7 @@ fn may_spoil(guide: &Guide, session: &Session, index: usize) -> bool {
     match &session.inputs()[index].input {
         Input::Typed { terminal, .. } if *terminal == guide.teacher => false,
         Input::Typed { text, .. } => !is_read_only_line(Marker::strip_all(text)) && !session.had_no_effect(index),
-        Input::Interrupt { .. } | Input::Put { .. } | Input::HandIn { .. } => true,
+        Input::Interrupt { .. } | Input::Put { .. } | Input::LocalFile { .. } => true,
         Input::Open { .. } | Input::Resize { .. } => false,
     }
 }
@@ -57,7 +57,7 @@ fn works_without(guide: &Guide, timeline: &Timeline, index: usize, until: Time, 
         return false;
     }
     // Before the step's fault, a rerun would not have the same timing.
-    if !matches!(player.phase(), Phase::Works | Phase::Done) {
+    if !matches!(player.phase(), Phase::Task | Phase::Done) {
         return false;
     }
     player.guide.run(&mut player.timeline, until);

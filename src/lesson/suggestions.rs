@@ -56,7 +56,7 @@ impl Suggestions {
     }
 
     fn in_phase(self, guide: &Guide) -> Self {
-        Self { next: self.next.filter(|_| guide.flow.phase() == Phase::Works), ..self }
+        Self { next: self.next.filter(|_| guide.flow.phase() == Phase::Task), ..self }
     }
 
     /// The line that Tab inserts.
@@ -75,7 +75,7 @@ fn typed<'a>(guide: &Guide, timeline: &'a Timeline) -> Vec<Typed<'a>> {
         let text = match &entry.input {
             Input::Typed { terminal, text } if *terminal == guide.learner => text,
             // A line for a shell in a container.
-            Input::HandIn { terminal, content: Ok(line) } if *terminal == guide.learner => {
+            Input::LocalFile { terminal, content: Ok(line) } if *terminal == guide.learner => {
                 std::str::from_utf8(line).unwrap_or_default()
             }
             _ => continue,

@@ -71,7 +71,7 @@ fn play(lesson: &Arc<Lesson>, seed: Option<u64>, try_wrong: bool, failures: &mut
     let mut problems = Vec::new();
     for step in &lesson.steps {
         guide.next(&mut timeline);
-        while let Phase::Asks(_) = guide.flow.phase() {
+        while let Phase::Prediction(_) = guide.flow.phase() {
             guide.answer(&mut timeline, 0, 1);
         }
         if let Some(text) = check_not_already_done(&guide, step, &timeline) {
@@ -152,7 +152,7 @@ fn run_commands(timeline: &mut Timeline, guide: &mut Guide, step: &Step, lines: 
         match stop {
             Stop::Idle => {}
             Stop::Broken(text) => return Err(problem(step.span, text, "")),
-            Stop::Reached | Stop::Wants => {
+            Stop::Reached | Stop::NeedsFile => {
                 return Err(problem(step.span, format!("`{text}` does not finish within {COMMAND_TIMEOUT}"), ""));
             }
         }

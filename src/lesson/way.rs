@@ -50,7 +50,7 @@ impl Outlook {
         if step.withholds_solution() {
             return Self::new(Way::Withheld, waiting_helps);
         }
-        if now.phase() == Phase::Works
+        if now.phase() == Phase::Task
             && let Some(route) = now.find_route_beyond(&waited)
         {
             let waiting_helps = waiting_helps || begins_with_wait(&route.lines) || now.can_continue_with_wait();
@@ -136,7 +136,7 @@ impl Player {
         };
         let present = self.timeline.present();
         let past = earlier.timeline.present();
-        self.phase() == Phase::Works
+        self.phase() == Phase::Task
             && (now.lacks(present).len() < then.lacks(past).len()
                 || (now.lacks_only_queries(present) && !then.lacks_only_queries(past))
                 || now.failed_trials_at() > then.failed_trials_at())
@@ -169,7 +169,7 @@ impl Player {
     ///
     /// A route that fails costs the step's whole time limit. So only those are tried whose commands came too early.
     fn find_route_after_pause(&self, waited: &Self) -> Option<Route> {
-        if waited.phase() != Phase::Works {
+        if waited.phase() != Phase::Task {
             return None;
         }
         let step = waited.guide.flow.step()?;

@@ -73,7 +73,7 @@ pub(crate) fn probe_output(container: &Container) -> Option<String> {
 
 /// The last line of a container's stderr, with its cause if an earlier line states that.
 pub(crate) fn last_error(container: &Container) -> Option<String> {
-    let errors = container.said.iter().filter(|(stderr, text)| *stderr && !text.starts_with(NOTICE));
+    let errors = container.last_output.iter().filter(|(stderr, text)| *stderr && !text.starts_with(NOTICE));
     let lines = Vec::from_iter(errors.map(|(_, text)| text.trim()).filter(|line| !line.is_empty()));
     let last = *lines.last()?;
     // The first line of an image's own error names the problem, and the others give examples.

@@ -35,9 +35,9 @@ impl<'a> WorldView<'a> {
 
     /// Increases whenever anything that a condition can read may have changed, apart from the time.
     pub(crate) fn revision(self) -> u64 {
-        let (ChangeCounters { belief, raft, hosts, containers, network }, requests) =
+        let (ChangeCounters { reported, raft, hosts, containers, network }, requests) =
             (self.0.env.changes, self.0.requests());
-        belief
+        reported
             + raft
             + hosts
             + containers
@@ -328,7 +328,7 @@ impl View for WorldView<'_> {
     fn stamp(&self, root: Root) -> u64 {
         let changes = &self.0.env.changes;
         match root {
-            Root::Services | Root::Nodes | Root::Tasks | Root::Networks => changes.belief,
+            Root::Services | Root::Nodes | Root::Tasks | Root::Networks => changes.reported,
             Root::Raft => changes.raft,
             Root::Hosts => changes.hosts,
             Root::Containers => changes.containers,

@@ -134,7 +134,7 @@ fn check_inputs(recording: &Recording) -> Result<(), String> {
             Input::Put { path, .. } => {
                 return Err(format!("{path:?}, from `--share`, a drop or `[files]`, cannot be exported: {IMPORTS}"));
             }
-            Input::HandIn { terminal, .. } => (terminal, IMPORTS),
+            Input::LocalFile { terminal, .. } => (terminal, IMPORTS),
             Input::Interrupt { terminal } => (terminal, "Ctrl-C was pressed, which a scenario cannot express"),
         };
         return Err(refusal(recording, last_lines.get(terminal).copied().unwrap_or(index), reason));

@@ -76,7 +76,7 @@ pub enum Input {
         content: Arc<[u8]>,
     },
     /// Supplies a local file that a terminal is waiting for.
-    HandIn {
+    LocalFile {
         /// The waiting terminal.
         terminal: TerminalId,
         /// The file's content, or the error from reading it.

@@ -219,7 +219,7 @@ impl Session {
             }
             Input::Interrupt { terminal } => self.interrupt(*terminal),
             Input::Put { path, content } => self.put_file(path, content),
-            Input::HandIn { terminal, content } => self.supply_input(*terminal, content.clone()),
+            Input::LocalFile { terminal, content } => self.supply_input(*terminal, content.clone()),
         }
         Ok(())
     }

@@ -44,7 +44,7 @@ impl TestShell {
     pub fn finish(&mut self, terminal: TerminalId) -> (String, String, i32) {
         let until = self.session.world().now() + Duration::from_hours(1);
         let stop = self.session.run_terminal(terminal, until);
-        assert!(matches!(stop, Stop::Idle | Stop::Wants), "{stop:?}");
+        assert!(matches!(stop, Stop::Idle | Stop::NeedsFile), "{stop:?}");
         let (mut out, mut err) = (String::new(), String::new());
         for chunk in self.session.take_output(terminal) {
             if chunk.stderr { err += &chunk.text } else { out += &chunk.text }

@@ -111,7 +111,7 @@ pub enum EnterOutcome {
     /// The line has started running. Run until the terminal is back at its prompt.
     Begun,
     /// The line was a timeline command and has completed with this message.
-    Told(String),
+    Output(String),
     /// The line is read-only and the past is being viewed, so it runs in a temporary copy of the session. Run the copy
     /// until its terminal is back at its prompt, show the output, and call [`Timeline::finish_aside`].
     Aside {
@@ -122,7 +122,7 @@ pub enum EnterOutcome {
     },
     /// Confirmation is needed, because the line would change the past. If the user agrees to fork, call
     /// [`Timeline::fork_at`] and enter the line again.
-    Asks,
+    NeedsFork,
 }
 
 /// An error from entering a line or seeking.
@@ -373,7 +373,7 @@ impl Timeline {
         }
         // A restricted session refuses these commands like any other.
         if let Some(verb) = travel_verb(&list).filter(|_| !self.is_restricted()) {
-            return self.travel(id, &verb).map(|text| EnterOutcome::Told(text.line().render(self.locale)));
+            return self.travel(id, &verb).map(|text| EnterOutcome::Output(text.line().render(self.locale)));
         }
         self.prepare_why(&list);
         if !self.is_read_only() {
@@ -390,7 +390,7 @@ impl Timeline {
         let view = self.session();
         if !may_run_in_past(&list) {
             let may_fork = self.fork_refusal().is_none();
-            return if may_fork { Ok(EnterOutcome::Asks) } else { Err(TravelError::Past(view.world().now())) };
+            return if may_fork { Ok(EnterOutcome::NeedsFork) } else { Err(TravelError::Past(view.world().now())) };
         }
         match only_verb(&list) {
             Some(LabCommand::Wait(duration)) => {

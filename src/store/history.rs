@@ -82,8 +82,8 @@ pub(super) fn is_finished(recording: &Recording, has_end_step: bool) -> bool {
 pub(super) fn is_work(input: &Input) -> bool {
     match input {
         Input::Typed { text, .. } => !["", "exit"].contains(&text.trim()) && Handover::parse(text).is_none(),
-        Input::Put { .. } | Input::HandIn { content: Ok(_), .. } => true,
-        Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } | Input::HandIn { .. } => false,
+        Input::Put { .. } | Input::LocalFile { content: Ok(_), .. } => true,
+        Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } | Input::LocalFile { .. } => false,
     }
 }
 

@@ -53,7 +53,7 @@ pub struct AgentOutbox {
     /// Messages to send, each with the host of its manager.
     pub sends: Vec<(HostId, ToDispatcher)>,
     /// Timers to set.
-    pub alarms: Vec<(Time, AgentTimer)>,
+    pub timers: Vec<(Time, AgentTimer)>,
     /// Operations for the engine.
     pub actions: Vec<Action>,
     /// The managers changed (the daemon shows them in `docker info`).
@@ -164,7 +164,7 @@ impl Agent {
             report_number: 0,
             subscriptions: BTreeSet::new(),
         };
-        out.alarms.push((now, AgentTimer::Connect(0)));
+        out.timers.push((now, AgentTimer::Connect(0)));
         let keys: Vec<_> = agent.tasks.keys().copied().collect();
         for key in keys {
             agent.step_task(key, now, out);
@@ -280,7 +280,7 @@ impl Agent {
         };
         self.generation += 1;
         self.session = Session::Registering { manager };
-        out.alarms.push((now + CALL_TIMEOUT, AgentTimer::RegisterTimeout(self.generation)));
+        out.timers.push((now + CALL_TIMEOUT, AgentTimer::RegisterTimeout(self.generation)));
         out.sends.push((
             manager,
             ToDispatcher::Register {
@@ -288,7 +288,7 @@ impl Agent {
                 id: self.id,
                 addr: self.addr,
                 description: self.description.clone(),
-                shown: None,
+                presented: None,
             },
         ));
     }
@@ -299,7 +299,7 @@ impl Agent {
         self.dialled = now;
         self.backoff = (BACKOFF_STEP + self.backoff * 2).min(BACKOFF_MAX);
         self.head_start = self.rng.between(Duration::ZERO, self.backoff);
-        out.alarms.push((now + self.head_start, AgentTimer::Connect(self.generation)));
+        out.timers.push((now + self.head_start, AgentTimer::Connect(self.generation)));
     }
 
     fn fail_session(&mut self, manager: HostId, failure: SessionFailure, now: Time, out: &mut AgentOutbox) {
@@ -322,7 +322,7 @@ impl Agent {
         if let Session::Open { manager, id, ref mut heartbeat_in_flight, .. } = self.session {
             *heartbeat_in_flight = true;
             out.sends.push((manager, ToDispatcher::Heartbeat { node: self.node, session: id }));
-            out.alarms.push((now + CALL_TIMEOUT, AgentTimer::CallTimeout(self.generation)));
+            out.timers.push((now + CALL_TIMEOUT, AgentTimer::CallTimeout(self.generation)));
         }
     }
 
@@ -342,7 +342,7 @@ impl Agent {
     /// Sends an attachment request for a standalone container. It is dropped if there is no session.
     pub fn guest(&self, request: AttachmentRequest, out: &mut AgentOutbox) {
         if let Session::Open { manager, id, .. } = self.session {
-            out.sends.push((manager, ToDispatcher::Guest { node: self.node, session: id, order: request }));
+            out.sends.push((manager, ToDispatcher::Attach { node: self.node, session: id, order: request }));
         }
     }
 
@@ -359,7 +359,7 @@ impl Agent {
     /// Handles a message from the dispatcher.
     pub fn receive(&mut self, message: &ToAgent, now: Time, out: &mut AgentOutbox) {
         match message {
-            ToAgent::Registered { session, managers, role, attachments, guests, .. } => {
+            ToAgent::Registered { session, managers, role, attachments, container_attachments, .. } => {
                 let Session::Registering { manager } = self.session else { return };
                 self.generation += 1;
                 (self.backoff, self.heard) = (Duration::ZERO, now);
@@ -368,7 +368,7 @@ impl Agent {
                 self.remotes.replace(managers);
                 out.managers_changed = true;
                 out.desired_role = Some(*role);
-                out.actions.push(Action::Attach(attachments.clone(), guests.clone()));
+                out.actions.push(Action::Attach(attachments.clone(), container_attachments.clone()));
                 // A new session reports the status of every task.
                 for (&key, task) in &self.tasks {
                     self.pending_reports.insert(key, task.report());
@@ -383,7 +383,7 @@ impl Agent {
                     *heartbeat_in_flight = false;
                     self.heard = now;
                     self.generation += 1;
-                    out.alarms.push((now + *period, AgentTimer::Heartbeat(self.generation)));
+                    out.timers.push((now + *period, AgentTimer::Heartbeat(self.generation)));
                 }
             }
             ToAgent::ReportsDone { session, number } => {
@@ -396,9 +396,9 @@ impl Agent {
             }
             // Handled by the host.
             ToAgent::NotAttached { .. } => {}
-            ToAgent::Attachments { session, attachments, guests } => {
+            ToAgent::Attachments { session, attachments, container_attachments } => {
                 if matches!(self.session, Session::Open { id, .. } if id == *session) {
-                    out.actions.push(Action::Attach(attachments.clone(), guests.clone()));
+                    out.actions.push(Action::Attach(attachments.clone(), container_attachments.clone()));
                 }
             }
             ToAgent::Assignments { session, sequence, complete, tasks, removed, files, gone: removed_files } => {
@@ -461,7 +461,7 @@ impl Agent {
             self.generation += 1;
             self.session = Session::Waiting;
             self.head_start = Duration::ZERO;
-            out.alarms.push((now, AgentTimer::Connect(self.generation)));
+            out.timers.push((now, AgentTimer::Connect(self.generation)));
         }
     }
 

@@ -129,7 +129,7 @@ impl Allocator {
             self.networks.restore(network);
         }
         for node in state.nodes.values() {
-            let containers = node.guests.iter().map(|container| &container.place);
+            let containers = node.container_attachments.iter().map(|container| &container.place);
             node.attachments.iter().chain(containers).for_each(|attachment| self.networks.restore_address(attachment));
             self.node_usage.containers(node);
         }
@@ -168,9 +168,13 @@ impl Allocator {
         match event {
             Event::Network { old, new } => self.watch_network(old.as_deref(), new.as_ref(), state),
             Event::Node { old, new: Some(node) } => {
-                if let Some(old) = old.as_ref().filter(|old| !Arc::ptr_eq(&old.guests, &node.guests)) {
-                    let stays = |container: &ContainerAttachment| node.guests.iter().any(|new| new.is_same(container));
-                    for container in old.guests.iter().filter(|container| !stays(container)) {
+                if let Some(old) =
+                    old.as_ref().filter(|old| !Arc::ptr_eq(&old.container_attachments, &node.container_attachments))
+                {
+                    let stays = |container: &ContainerAttachment| {
+                        node.container_attachments.iter().any(|new| new.is_same(container))
+                    };
+                    for container in old.container_attachments.iter().filter(|container| !stays(container)) {
                         self.freed |= self.networks.detach(&container.place);
                     }
                 }
@@ -183,7 +187,7 @@ impl Allocator {
                 self.drop_work(Work::Node(old.key));
                 self.node_usage.remove_node(old.key);
                 self.detach(&old.attachments);
-                for container in old.guests.iter() {
+                for container in old.container_attachments.iter() {
                     self.freed |= self.networks.detach(&container.place);
                 }
             }
@@ -371,8 +375,11 @@ impl Allocator {
         let containers = self.node_usage.allocate_containers(&node, &mut self.networks);
         if attached.is_some() || containers.is_some() {
             let attachments = attached.unwrap_or_else(|| node.attachments.clone());
-            let containers = containers.unwrap_or_else(|| node.guests.clone());
-            tx.put_node(Node { attachments, guests: containers, ..Node::clone(&node) }, ChangeReason::Allocated);
+            let containers = containers.unwrap_or_else(|| node.container_attachments.clone());
+            tx.put_node(
+                Node { attachments, container_attachments: containers, ..Node::clone(&node) },
+                ChangeReason::Allocated,
+            );
         }
     }
 

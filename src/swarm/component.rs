@@ -102,7 +102,7 @@ pub struct Outbox {
     /// Requested turns, in order. A writer that is already waiting is not queued again.
     pub turns: Vec<Writer>,
     /// Timers to set.
-    pub alarms: Vec<(Time, LeaderTimer)>,
+    pub timers: Vec<(Time, LeaderTimer)>,
 }
 
 impl Outbox {
@@ -113,7 +113,7 @@ impl Outbox {
 
     /// Sets a timer.
     pub(crate) fn set_timer(&mut self, at: Time, timer: LeaderTimer) {
-        self.alarms.push((at, timer));
+        self.timers.push((at, timer));
     }
 }
 

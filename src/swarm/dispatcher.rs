@@ -189,7 +189,7 @@ impl Dispatcher {
     /// Handles a message from an agent.
     pub fn receive(&mut self, message: &ToDispatcher, route: Route, state: &State, now: Time, out: &mut Outbox) {
         match message {
-            ToDispatcher::Register { node, id, addr, description, shown: certificate } => {
+            ToDispatcher::Register { node, id, addr, description, presented: certificate } => {
                 if state.nodes.get(*node).is_some_and(|entry| entry.id == *id) {
                     let issuer = certificate.map(|certificate| certificate.issuer);
                     self.register(*node, *addr, description, issuer, route, state, now, out);
@@ -225,7 +225,7 @@ impl Dispatcher {
                 self.schedule_flush(now, out);
                 self.outgoing.push((route, ToAgent::ReportsDone { session: *session, number: *number }));
             }
-            ToDispatcher::Guest { node, session, order: request } => {
+            ToDispatcher::Attach { node, session, order: request } => {
                 self.on_attachment_request(*node, *session, request, route, state, out);
             }
             // Handled by the log broker.
@@ -334,7 +334,8 @@ impl Dispatcher {
                 let changed = std::mem::replace(&mut self.root, cluster.root) != cluster.root;
                 for session in self.sessions.values().filter(|session| changed && session.id != 0) {
                     let update = CertificateUpdate { rotate: false, root: cluster.root };
-                    self.outgoing.push((session.route, ToAgent::Certificate { session: session.id, news: update }));
+                    self.outgoing
+                        .push((session.route, ToAgent::Certificate { session: session.id, certificate: update }));
                 }
             }
             Event::Node { old: Some(old), new: Some(new) }
@@ -362,11 +363,13 @@ impl Dispatcher {
                 self.expect_heartbeat(node, now, GRACE_PERIODS, out);
             }
             Event::Node { old: Some(old), new: Some(new) }
-                if !Arc::ptr_eq(&old.attachments, &new.attachments) || !Arc::ptr_eq(&old.guests, &new.guests) =>
+                if !Arc::ptr_eq(&old.attachments, &new.attachments)
+                    || !Arc::ptr_eq(&old.container_attachments, &new.container_attachments) =>
             {
                 if let Some(session) = self.sessions.get(&new.key).filter(|session| session.id != 0) {
-                    let (attachments, guests) = (new.attachments.clone(), new.guests.clone());
-                    let message = ToAgent::Attachments { session: session.id, attachments, guests };
+                    let (attachments, container_attachments) =
+                        (new.attachments.clone(), new.container_attachments.clone());
+                    let message = ToAgent::Attachments { session: session.id, attachments, container_attachments };
                     self.outgoing.push((session.route, message));
                 }
             }
@@ -463,10 +466,18 @@ impl Dispatcher {
             let (route, id) = (session.route, session.id);
             let rotate = state.nodes.get(key).is_some_and(|node| node.certificate.state == IssuanceState::Rotate);
             let update = CertificateUpdate { rotate, root: self.root };
-            let node_attachments = state.nodes.get(key).map(|node| (node.attachments.clone(), node.guests.clone()));
-            let (attachments, guests) = node_attachments.unwrap_or_default();
-            let registered =
-                ToAgent::Registered { session: id, period, managers, role, news: update, attachments, guests };
+            let node_attachments =
+                state.nodes.get(key).map(|node| (node.attachments.clone(), node.container_attachments.clone()));
+            let (attachments, container_attachments) = node_attachments.unwrap_or_default();
+            let registered = ToAgent::Registered {
+                session: id,
+                period,
+                managers,
+                role,
+                certificate: update,
+                attachments,
+                container_attachments,
+            };
             let mut files = Vec::new();
             session.dependencies.clear();
             tasks.iter().for_each(|task| session.dependencies.add(task, state, &mut files));

@@ -65,7 +65,7 @@ pub enum Body {
         /// The node's host.
         host: HostId,
         /// The certificate that the node presents.
-        shown: Certificate,
+        presented: Certificate,
         /// The manager that forwarded the request, if any.
         via: Option<HostId>,
     } = 6,

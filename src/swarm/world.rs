@@ -119,7 +119,7 @@ pub struct Env {
     stalled: BTreeMap<StreamKey, links::Backoff>,
     gossip: gossip::NetworkPlane,
     /// The table of network requests between programs.
-    pub asking: RequestTable,
+    pub requests: RequestTable,
     /// What proxies have sent upstream, by the ID of the request that waits for it.
     forwards: BTreeMap<u64, Box<super::proxy::Forward>>,
     /// Copies of hosts' swarm directories, by name.
@@ -129,7 +129,7 @@ pub struct Env {
     /// Hostnames, indexed by host ID.
     pub names: Arc<[Arc<str>]>,
     /// Pending events for clients. The session drains them after every step.
-    pub told: Vec<ClientEvent>,
+    pub client_events: Vec<ClientEvent>,
     /// Change counters for observers.
     pub changes: ChangeCounters,
     /// Output buffers. They are empty between events, and kept to reuse their allocations.
@@ -160,7 +160,7 @@ pub struct Env {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ChangeCounters {
     /// Changes to the reported cluster state: the leader's store, its identity, or its view of manager reachability.
-    pub belief: u64,
+    pub reported: u64,
     /// Terms, roles, commit indexes, reachability of managers.
     pub raft: u64,
     /// Hosts and daemons.
@@ -173,7 +173,7 @@ pub struct ChangeCounters {
 
 impl ChangeCounters {
     pub(crate) fn all(&mut self) {
-        self.belief += 1;
+        self.reported += 1;
         self.raft += 1;
         self.hosts += 1;
         self.containers += 1;
@@ -194,7 +194,7 @@ pub enum ClientEvent {
         answer: Arc<Answer>,
     },
     /// The outcome of a network request.
-    Heard {
+    RequestEnded {
         /// The recipient.
         client: ClientId,
         /// The request's number, for `why`.
@@ -258,7 +258,7 @@ impl Env {
 
     /// The table of network requests between programs.
     pub(crate) fn requests(&self) -> &RequestTable {
-        &self.asking
+        &self.requests
     }
 
     /// A host's name.
@@ -314,7 +314,7 @@ impl World {
     }
 
     pub fn take_client_events(&mut self) -> Vec<ClientEvent> {
-        std::mem::take(&mut self.env.told)
+        std::mem::take(&mut self.env.client_events)
     }
 
     /// Virtual time.
@@ -416,7 +416,7 @@ impl World {
     pub fn run_until(&mut self, time: Time) -> bool {
         while self.next_time().is_some_and(|next| next <= time) {
             self.step();
-            if !self.env.told.is_empty() || self.is_broken() {
+            if !self.env.client_events.is_empty() || self.is_broken() {
                 return false;
             }
         }

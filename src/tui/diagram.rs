@@ -153,7 +153,8 @@ fn overlay_detail(view: Option<Tab>, lesson: Option<&LessonPresenter>) -> Option
     }
     let first = lesson?.first_step_with(Tab::Network)?;
     let flow = &lesson?.guide.flow;
-    if matches!(flow.phase(), Phase::Intro | Phase::Asks(_)) || flow.step_index().is_some_and(|step| step < first) {
+    if matches!(flow.phase(), Phase::Intro | Phase::Prediction(_)) || flow.step_index().is_some_and(|step| step < first)
+    {
         return Some(OverlayDetail::Members);
     }
     Some(OverlayDetail::Routes(flow.record().and_then(|record| record.reached).unwrap_or(Time::MAX)))

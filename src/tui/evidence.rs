@@ -60,7 +60,7 @@ fn phase(lab: &Lab) -> Option<Phase> {
 fn play(lab: &mut Lab, step: &Step, watch: &mut dyn FnMut(&mut Lab)) -> bool {
     lab.enter("next");
     watch(lab);
-    while let Some(Phase::Asks(_)) = phase(lab)
+    while let Some(Phase::Prediction(_)) = phase(lab)
         && let Some(lesson) = &mut lab.lesson
     {
         lesson.answer(&mut lab.timeline, 0);
@@ -72,14 +72,14 @@ fn play(lab: &mut Lab, step: &Step, watch: &mut dyn FnMut(&mut Lab)) -> bool {
         for line in lines {
             let text = lab.lesson().map(|presenter| presenter.guide.text(&lab.timeline, line)).unwrap_or_default();
             // A student stops typing once the lesson says that the step is done.
-            if phase(lab) == Some(Phase::Works) || lab.wants_line() {
+            if phase(lab) == Some(Phase::Task) || lab.wants_line() {
                 watch(lab);
                 lab.enter(&text);
                 wait(lab, COMMAND_TIMEOUT, |lab| lab.is_command_running() && !lab.wants_line());
                 watch(lab);
             }
         }
-        wait(lab, step.within, |lab| phase(lab) == Some(Phase::Works));
+        wait(lab, step.within, |lab| phase(lab) == Some(Phase::Task));
     }
     phase(lab) == Some(Phase::Done)
 }

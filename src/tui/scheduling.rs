@@ -42,7 +42,7 @@ fn only_observes(entry: &Entry) -> bool {
     match &entry.input {
         Input::Open { .. } | Input::Resize { .. } => true,
         Input::Typed { text, .. } => is_read_only_line(text),
-        Input::Interrupt { .. } | Input::Put { .. } | Input::HandIn { .. } => false,
+        Input::Interrupt { .. } | Input::Put { .. } | Input::LocalFile { .. } => false,
     }
 }
 
@@ -97,7 +97,7 @@ impl Scheduling {
         }
         for side in 0..1 + usize::from(self.comparison.is_some()) {
             let rerun = self.comparison.as_ref().filter(|it| it.line(side).is_some()).map(|it| it.session(side));
-            let version = rerun.unwrap_or(timeline.session()).world().env.changes.belief;
+            let version = rerun.unwrap_or(timeline.session()).world().env.changes.reported;
             if self.scored_at[side].replace(version) != Some(version) {
                 let previous = self.scores[side].take();
                 self.scores[side] = self.task.as_ref().and_then(|task| match rerun {

@@ -80,7 +80,7 @@ impl ShellFrontend<'_> {
         }
         self.saver.autosave.inherit_marks(&mut self.timeline, lesson);
         match lesson.handle_line(&mut self.timeline, text) {
-            InputResult::Told(message) => {
+            InputResult::Output(message) => {
                 // The line may have opened a challenge.
                 self.saver.autosave.inherit_marks(&mut self.timeline, lesson);
                 // The last screen names the file to hand in, which is known only after the save.

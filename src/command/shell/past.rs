@@ -38,7 +38,7 @@ impl ShellFrontend<'_> {
             has_failed_to_save |= !self.save(&session.take_exports(), &session.take_saves());
             match stop {
                 Stop::Idle => break,
-                Stop::Wants => {
+                Stop::NeedsFile => {
                     session.refuse_file_requests(&t!(prompt_no_input_in_past).render(self.timeline.locale()))
                 }
                 Stop::Broken(text) => {

@@ -146,7 +146,7 @@ fn run(
         }
         Stop::Idle if session.terminal(terminal).exited => Err("it closes the terminal".into()),
         Stop::Idle => Ok(()),
-        Stop::Wants => Err("it waits for input".into()),
+        Stop::NeedsFile => Err("it waits for input".into()),
         Stop::Reached => Err(format!("it does not finish within {COMMAND_TIMEOUT}")),
         Stop::Broken(text) => Err(text),
     }

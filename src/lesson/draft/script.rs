@@ -64,7 +64,7 @@ impl Script {
                         }
                     }
                 }
-                Input::Resize { .. } | Input::Interrupt { .. } | Input::HandIn { .. } => {}
+                Input::Resize { .. } | Input::Interrupt { .. } | Input::LocalFile { .. } => {}
             }
         }
         Ok(script)
@@ -90,7 +90,7 @@ fn commands_of(session: &Session, index: usize, terminal: TerminalId, text: &str
     let replies = later
         .take_while(|(_, entry)| !matches!(&entry.input, Input::Typed { terminal: at, .. } if *at == terminal))
         .filter_map(|(index, entry)| match &entry.input {
-            Input::HandIn { terminal: at, content } if *at == terminal => Some((index, content)),
+            Input::LocalFile { terminal: at, content } if *at == terminal => Some((index, content)),
             _ => None,
         });
     let (mut saves, uploads): (Vec<_>, Vec<_>) = replies.partition(|(index, _)| session.saved_file(*index).is_some());

@@ -20,7 +20,7 @@ pub(super) fn check(Restored { session, flow, .. }: &Restored) -> Result<(), Out
 }
 
 fn missing_phrases(flow: &Flow, session: &Session) -> Vec<String> {
-    let evaluator = flow.evaluator().filter(|_| flow.phase() == Phase::Works);
+    let evaluator = flow.evaluator().filter(|_| flow.phase() == Phase::Task);
     evaluator.map(|evaluator| evaluator.missing_phrases(session)).unwrap_or_default()
 }
 

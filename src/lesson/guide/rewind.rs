@@ -127,7 +127,7 @@ impl Guide {
     fn repeat_answers(&mut self, timeline: &mut Timeline, abandoned: &Flow) {
         let Some(record) = self.flow.step_index().and_then(|index| abandoned.records.get(index)) else { return };
         for (index, answer) in record.answers.iter().enumerate() {
-            if let Some(answer) = answer.filter(|_| self.flow.phase() == Phase::Asks(index)) {
+            if let Some(answer) = answer.filter(|_| self.flow.phase() == Phase::Prediction(index)) {
                 self.answer(timeline, answer.option, answer.sure);
             }
         }

@@ -47,7 +47,7 @@ impl LessonPresenter {
         let current = self.guide.flow.step_index()?;
         let step = match *way {
             // A failed attempt says what was lost instead.
-            Way::Again(_) if self.guide.flow.phase() == Phase::Works => current,
+            Way::Again(_) if self.guide.flow.phase() == Phase::Task => current,
             Way::Back { step, .. } => step,
             _ => return None,
         };
@@ -89,7 +89,7 @@ impl LessonPresenter {
         let advice = self.advice.as_ref().filter(|advice| advice.position == self.position())?;
         let session = timeline.present();
         let applies = match self.guide.flow.phase() {
-            Phase::Works => session.done() == advice.commands && session.inputs() == advice.inputs,
+            Phase::Task => session.done() == advice.commands && session.inputs() == advice.inputs,
             _ => session.inputs().starts_with(&advice.inputs),
         };
         applies.then_some(&advice.finding)
@@ -104,7 +104,7 @@ impl LessonPresenter {
 
     /// Whether a step of a lesson is in progress.
     pub(super) fn gives_advice(&self) -> bool {
-        self.guide.flow.phase() == Phase::Works && !self.is_incident()
+        self.guide.flow.phase() == Phase::Task && !self.is_incident()
     }
 
     /// Whether the student is known to need `again` or `back`.
@@ -207,7 +207,7 @@ mod tests {
         guide.next(&mut timeline);
         guide.answer(&mut timeline, 0, 1);
         let mut presenter = LessonPresenter::new(guide, Arc::new(LessonText::default()), Locale::ENGLISH, 5);
-        assert_eq!(presenter.guide.flow.phase(), Phase::Works);
+        assert_eq!(presenter.guide.flow.phase(), Phase::Task);
         let work_of_goal = |presenter: &mut LessonPresenter, timeline: &mut Timeline| {
             let before = work::spent();
             presenter.handle_line(timeline, "goal");

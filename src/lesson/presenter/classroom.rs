@@ -60,7 +60,7 @@ impl LessonPresenter {
         };
         let note = if step_text.note.is_empty() { fill(&step_text.text) } else { step_text.note.clone() };
         let questions = match self.guide.flow.phase() {
-            Phase::Asks(index) => index..index + 1,
+            Phase::Prediction(index) => index..index + 1,
             _ => 0..step.predictions.len(),
         };
         let answers: String = questions.filter_map(|index| self.answer_key(index)).collect();
@@ -70,7 +70,7 @@ impl LessonPresenter {
 
     /// The text of the open prediction, and its expected option.
     fn open_question(&self) -> Option<(String, usize)> {
-        let Phase::Asks(index) = self.guide.flow.phase() else { return None };
+        let Phase::Prediction(index) = self.guide.flow.phase() else { return None };
         let (prediction, text) = self.prediction(index)?;
         Some((text.ask.clone(), prediction.options.iter().position(|option| option.misconception.is_none())?))
     }
@@ -103,7 +103,7 @@ impl LessonPresenter {
     pub(super) fn rest_of_solution(&self, timeline: &Timeline) -> Vec<String> {
         let Some(shown) = &self.classroom.solution else { return Vec::new() };
         let inputs = timeline.present().inputs();
-        if self.position() != (shown.step, Phase::Works) || !inputs.starts_with(&shown.inputs) {
+        if self.position() != (shown.step, Phase::Task) || !inputs.starts_with(&shown.inputs) {
             return Vec::new();
         }
         let mut rest = shown.lines.iter().peekable();
@@ -125,7 +125,7 @@ impl LessonPresenter {
         let Some(evaluator) = flow.evaluator() else { return String::new() };
         match flow.phase() {
             Phase::Broken => return "again".into(),
-            Phase::Works => {}
+            Phase::Task => {}
             _ => return String::new(),
         }
         let suggestion = Suggestions::of(&self.guide, timeline).offer();

@@ -52,7 +52,7 @@ impl LessonPresenter {
         let step = self.guide.flow.step().filter(|_| self.guide.flow.phase() != Phase::Intro)?;
         match self.extras.step(&step.id)?.view? {
             // Its DNS answers would give a prediction away.
-            Tab::Network if matches!(self.guide.flow.phase(), Phase::Asks(_)) => None,
+            Tab::Network if matches!(self.guide.flow.phase(), Phase::Prediction(_)) => None,
             view => Some(view),
         }
     }

@@ -202,7 +202,7 @@ impl LessonPresenter {
         let Some(mut dialogue) = self.incident.take() else { return InputResult::Lab };
         let response = self.respond(&mut dialogue, timeline, line.trim());
         self.incident = Some(dialogue);
-        response.map_or(InputResult::Lab, InputResult::Told)
+        response.map_or(InputResult::Lab, InputResult::Output)
     }
 
     fn respond(&mut self, dialogue: &mut Dialogue, timeline: &mut Timeline, typed: &str) -> Option<String> {

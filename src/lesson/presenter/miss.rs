@@ -19,7 +19,7 @@ impl LessonPresenter {
         }
         let seen = std::mem::replace(&mut self.commands_seen, session.done());
         let flow = &self.guide.flow;
-        if flow.phase() != Phase::Works {
+        if flow.phase() != Phase::Task {
             return self.second_swarm_between_steps(timeline, seen);
         }
         let (step, evaluator) = (flow.step()?, flow.evaluator()?);

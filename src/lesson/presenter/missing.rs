@@ -56,7 +56,7 @@ impl LessonPresenter {
             Phase::Done => return self.completion_text(timeline),
             _ => {}
         }
-        if self.guide.flow.phase() != Phase::Works {
+        if self.guide.flow.phase() != Phase::Task {
             return format!("{}\n", self.wrapped(&self.lesson_text.goal));
         }
         if self.awaited_result(timeline).is_some() {

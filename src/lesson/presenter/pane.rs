@@ -49,8 +49,8 @@ impl LessonPresenter {
         }
         let state = match self.guide.flow.phase() {
             _ if self.is_blocked() => self.state_text(timeline, true),
-            Phase::Works => self.step_in_progress(timeline, !reply.is_empty()),
-            Phase::Asks(index) => self.pending_answer(index).unwrap_or_else(|| self.state_text(timeline, true)),
+            Phase::Task => self.step_in_progress(timeline, !reply.is_empty()),
+            Phase::Prediction(index) => self.pending_answer(index).unwrap_or_else(|| self.state_text(timeline, true)),
             _ => self.state_text(timeline, true),
         };
         paragraphs([reply, &state])

@@ -85,7 +85,7 @@ impl LessonPresenter {
     pub(super) fn open_hint(&mut self, timeline: &mut Timeline) -> String {
         let (phase, opened) = (self.guide.flow.phase(), self.opened_hint_count());
         let text = if phase == Phase::Done { String::new() } else { self.hint(timeline) };
-        if phase == Phase::Works && self.opened_hint_count() > opened { String::new() } else { text }
+        if phase == Phase::Task && self.opened_hint_count() > opened { String::new() } else { text }
     }
 
     /// Keeps the solution in the panel for the rest of the step.
@@ -139,14 +139,14 @@ impl LessonPresenter {
         let (phase, mut blocks, mut actions) = match flow.phase() {
             _ if early_loss.is_some() => self.setback(&early_loss.unwrap_or_default()),
             Phase::Intro => ("intro", parse(&self.greeting()), vec![Action::enter("start")]),
-            Phase::Asks(index) => ("question", self.question_blocks(index), Vec::new()),
+            Phase::Prediction(index) => ("question", self.question_blocks(index), Vec::new()),
             Phase::Ready => {
                 let fault = self.step().map_or_else(String::new, |step| self.interpolate(timeline, &step.fault));
                 let event = Block::note(Tone::Hint, self.text(t!(panel_event)), self.prose(&fault));
                 let advice = Block::Paragraph(spans(&self.text(t!(panel_inspect_first))));
                 ("ready", vec![event, advice], vec![Action::enter("trigger")])
             }
-            Phase::Works => ("task", self.task_blocks(timeline), self.task_actions()),
+            Phase::Task => ("task", self.task_blocks(timeline), self.task_actions()),
             Phase::Broken => self.setback(&self.violation_text(timeline)),
             Phase::Done => ("done", self.result_blocks(timeline), vec![Action::enter("continue")]),
             Phase::Over => {
@@ -162,7 +162,7 @@ impl LessonPresenter {
         if self.reverted.is_offered && flow.phase() != Phase::Over {
             actions.push(Action::command("recover"));
         }
-        if let (Phase::Asks(_) | Phase::Ready, Some(notice)) = (flow.phase(), self.challenge_notice()) {
+        if let (Phase::Prediction(_) | Phase::Ready, Some(notice)) = (flow.phase(), self.challenge_notice()) {
             blocks.insert(0, Block::Remark(spans(&self.text(notice))));
         }
         if let Some(Solution { introduction, commands, .. }) = solution {

@@ -34,7 +34,7 @@ impl LessonPresenter {
     /// What the step in progress must preserve.
     fn rules(&self) -> Option<Text> {
         let flow = &self.guide.flow;
-        if flow.phase() != Phase::Works {
+        if flow.phase() != Phase::Task {
             return None;
         }
         Keep::of_rule(flow.step()?.rules.last()?)?.describe(flow.evaluator()?.baseline())
@@ -97,7 +97,7 @@ impl LessonPresenter {
         }
         let is_free = matches!(self.guidance(), Some(Guidance::New | Guidance::Faded));
         let (head, commands) = match self.guide.flow.phase() {
-            Phase::Works | Phase::Broken => match self.reconsider(timeline) {
+            Phase::Task | Phase::Broken => match self.reconsider(timeline) {
                 Outlook { way: Way::Commands(lines), .. } => {
                     self.remember_solution(timeline, &lines);
                     if self.has_pane() {

@@ -91,7 +91,7 @@ impl LessonPresenter {
         let pause = PAUSES.into_iter().find(|pause| {
             let mut player = Player::branch(&self.guide, timeline);
             player.guide.work(&mut player.timeline, timeline.now() + *pause);
-            if player.phase() != Phase::Works {
+            if player.phase() != Phase::Task {
                 return false;
             }
             player.type_line(line);
@@ -107,7 +107,7 @@ impl LessonPresenter {
         let is_due = timeline.now() >= command.started() + STALL && self.stall_checked != Some(session.done());
         let name = command.words.get(1..).and_then(command_named).map_or("", |(name, _)| name);
         let waits = WAITING_COMMANDS.contains(&name);
-        if !is_due || !waits || self.guide.flow.phase() != Phase::Works {
+        if !is_due || !waits || self.guide.flow.phase() != Phase::Task {
             return None;
         }
         let tasks = self.guide.flow.view(session).tasks()?;

@@ -18,14 +18,14 @@ impl LessonPresenter {
         }
         match self.guide.flow.phase() {
             Phase::Intro => self.greeting(),
-            Phase::Asks(index) => title + &self.challenge_line() + &self.question(index),
+            Phase::Prediction(index) => title + &self.challenge_line() + &self.question(index),
             Phase::Ready => {
                 let fault = self.step().map_or_else(String::new, |step| self.interpolate(timeline, &step.fault));
                 let event = format!("{}: {fault}", t!(panel_event).render(self.locale));
                 let challenge = self.challenge_line();
                 format!("{title}{challenge}{}\n\n{}\n", self.wrapped(&event), self.message(t!(lesson_release)))
             }
-            Phase::Works => title + &self.task(timeline),
+            Phase::Task => title + &self.task(timeline),
             Phase::Broken => self.violation_text(timeline),
             Phase::Done => self.completion_text(timeline),
             Phase::Over => self.recap(),

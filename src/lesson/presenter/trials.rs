@@ -51,7 +51,7 @@ fn trial_argument(line: &str) -> Option<&str> {
 
 impl LessonPresenter {
     pub(super) fn failures(&self) -> impl Iterator<Item = &Failure> {
-        let evaluator = self.guide.flow.evaluator().filter(|_| self.guide.flow.phase() == Phase::Works);
+        let evaluator = self.guide.flow.evaluator().filter(|_| self.guide.flow.phase() == Phase::Task);
         evaluator.into_iter().flat_map(|evaluator| evaluator.trials().failures())
     }
 
@@ -169,7 +169,7 @@ impl LessonPresenter {
     pub(crate) fn task_text(&self, timeline: &Timeline, width: usize) -> String {
         let mut presenter = Self { width, live: false, ..self.clone() };
         let step = presenter.render_step(timeline);
-        if self.is_incident() || self.guide.flow.phase() != Phase::Works {
+        if self.is_incident() || self.guide.flow.phase() != Phase::Task {
             return step;
         }
         paragraphs([&step, &presenter.todo_list(timeline), &presenter.opened_hints_text(timeline)])

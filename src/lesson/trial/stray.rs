@@ -191,7 +191,7 @@ impl Trial<'_> {
         let mut has_changed = false;
         for line in &self.detour.lines {
             let is_open = self.detour.is_early && !player.guide.flow.has_early_losses();
-            if is_open || player.phase() == Phase::Works {
+            if is_open || player.phase() == Phase::Task {
                 let text = player.guide.text(&player.timeline, line);
                 has_changed |= text.contains("docker ") && !is_read_only_line(&text);
                 player.type_line(&text);
@@ -200,7 +200,7 @@ impl Trial<'_> {
         if self.detour.is_early {
             player.begin_step();
         }
-        if player.phase() == Phase::Works {
+        if player.phase() == Phase::Task {
             match player.find_route() {
                 Some(route) => player = route.end,
                 // After such a command the presenter rehearses the solution too, and tells the student to restart.
@@ -232,8 +232,8 @@ impl Trial<'_> {
             match guide.flow.phase() {
                 Phase::Over => return Ok(()),
                 Phase::Done if spoiled_step(guide, timeline).is_some() => drop(player.restart()),
-                Phase::Intro | Phase::Asks(_) | Phase::Ready | Phase::Done => player.begin_step(),
-                Phase::Works | Phase::Broken => match Outlook::of(guide, timeline).way {
+                Phase::Intro | Phase::Prediction(_) | Phase::Ready | Phase::Done => player.begin_step(),
+                Phase::Task | Phase::Broken => match Outlook::of(guide, timeline).way {
                     Way::Wait => player.wait(),
                     Way::Commands(lines) => player.play(&lines),
                     Way::Again(_) => drop(player.restart()),
@@ -256,7 +256,7 @@ impl Trial<'_> {
     /// Plays a solution that no longer works. The attempt must fail, so that the student knows to restart.
     fn expect_failure(&self, index: usize, player: &mut Player) -> Verdict {
         player.play(&self.lesson.steps[index].solution);
-        match player.guide.flow.evaluator().filter(|_| player.phase() == Phase::Works) {
+        match player.guide.flow.evaluator().filter(|_| player.phase() == Phase::Task) {
             Some(evaluator) => {
                 let message = format!("the solution no longer works: {}", unmet(evaluator, player.timeline.present()));
                 let help = if self.detour.scope == Scope::Fading {

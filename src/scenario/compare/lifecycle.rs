@@ -85,7 +85,7 @@ impl Lifecycles {
 
     /// Must be called after every event.
     pub(super) fn observe(&mut self, world: &World) {
-        if self.last_change.replace(world.env.changes.belief) == Some(world.env.changes.belief) {
+        if self.last_change.replace(world.env.changes.reported) == Some(world.env.changes.reported) {
             return;
         }
         let Some((_, leader)) = WorldView(world).leader() else { return };

@@ -59,7 +59,7 @@ pub(crate) struct Meter {
 impl Meter {
     /// Must be called after every event. It returns at once unless the store or a host may have changed.
     pub(crate) fn observe(&mut self, world: &World) {
-        let changes = (world.env.changes.belief, world.env.changes.hosts);
+        let changes = (world.env.changes.reported, world.env.changes.hosts);
         let last = self.last_changes.replace(changes);
         if last == Some(changes) {
             return;

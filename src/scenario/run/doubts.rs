@@ -154,7 +154,7 @@ pub(crate) fn hidden_failures(claim: &Claim, view: WorldView<'_>) -> Option<Doub
 pub(crate) fn unreachable_latency(bound: f64, session: &Session) -> Option<Doubt> {
     let world = session.world();
     let loads = || world.env.requests().loads();
-    let timeout = loads().map(|load| load.parameters.patience).max()?;
+    let timeout = loads().map(|load| load.parameters.timeout).max()?;
     let is_unreachable =
         bound * 1000.0 > (timeout * 3).as_millis() as f64 && loads().all(|load| !load.retries.is_enabled());
     let reason = format!(

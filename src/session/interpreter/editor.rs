@@ -183,7 +183,7 @@ impl Session {
             return Err(t!(editor_too_large, limit = MAX_EDIT_BYTES));
         }
         self.write_edit(id, &request, content)?;
-        self.record_input(Input::HandIn { terminal: id, content: Ok(content.into()) });
+        self.record_input(Input::LocalFile { terminal: id, content: Ok(content.into()) });
         self.editing.saves.push((self.inputs.len() - 1, request.path.as_str().into()));
         self.run_terminals();
         Ok(())
@@ -210,7 +210,7 @@ impl Session {
             },
             Err(reason) => (reason != END_OF_INPUT).then(|| reason.as_str().into()),
         };
-        self.record_input(Input::HandIn { terminal: id, content });
+        self.record_input(Input::LocalFile { terminal: id, content });
         let terminal = &mut self.terminals[id.0];
         (terminal.process, terminal.status) = (None, 0);
         if let Some(reason) = failure {

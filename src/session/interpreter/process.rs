@@ -138,7 +138,7 @@ impl Session {
                         }
                         ClientInput::Answer { request: number, answer: (*answer).clone() }
                     }
-                    Some(ClientEvent::Timer { .. } | ClientEvent::Heard { .. }) => ClientInput::Timer,
+                    Some(ClientEvent::Timer { .. } | ClientEvent::RequestEnded { .. }) => ClientInput::Timer,
                 };
                 let actions = machine.handle(input, now.nanos());
                 self.apply_actions(id, client, actions);

@@ -100,7 +100,7 @@ pub(super) fn write(recording: &Recording) -> String {
             Input::Typed { terminal, text } => (out.terminal, out.typed) = (Some(terminal.0), Some(text.clone())),
             Input::Interrupt { terminal } => (out.terminal, out.interrupt) = (Some(terminal.0), true),
             Input::Put { path, content } => (out.put, out.content) = (Some(path.clone()), FileContent::of(content)),
-            Input::HandIn { terminal, content } => {
+            Input::LocalFile { terminal, content } => {
                 (out.terminal, out.handed_in) = (Some(terminal.0), true);
                 match content {
                     Ok(content) => out.content = FileContent::of(content),
@@ -232,7 +232,7 @@ impl Reader<'_> {
                     Some(reason) => Err(reason),
                     None => Ok(content(file.content, location)?),
                 };
-                Input::HandIn { terminal: terminal(file.terminal)?, content }
+                Input::LocalFile { terminal: terminal(file.terminal)?, content }
             }
             _ => {
                 return Err(invalid(

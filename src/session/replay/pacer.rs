@@ -87,7 +87,7 @@ impl Pacer {
 
     fn wait_for(&mut self, session: &mut Session, entry: &Entry, each: &mut dyn FnMut(&Session)) -> Result<(), String> {
         self.run_to(session, entry.at.at, each)?;
-        if let Input::Typed { terminal, .. } | Input::HandIn { terminal, .. } = entry.input {
+        if let Input::Typed { terminal, .. } | Input::LocalFile { terminal, .. } = entry.input {
             self.run_while(session, MAX_WAIT, &mut |session| {
                 each(session);
                 let needs_input = session.file_requests().iter().any(|request| request.terminal == terminal)

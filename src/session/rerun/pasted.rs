@@ -99,8 +99,8 @@ fn is_other_id(prefix: &str, world: &World) -> bool {
 fn content(input: &Input) -> &[u8] {
     match input {
         Input::Typed { text, .. } => text.as_bytes(),
-        Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. } => content,
-        Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } | Input::HandIn { .. } => &[],
+        Input::Put { content, .. } | Input::LocalFile { content: Ok(content), .. } => content,
+        Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } | Input::LocalFile { .. } => &[],
     }
 }
 
@@ -156,7 +156,7 @@ impl Pasted {
         match &mut input {
             _ if self.references.is_empty() => {}
             Input::Typed { text, .. } => *text = self.translate_text(text, world),
-            Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. } => {
+            Input::Put { content, .. } | Input::LocalFile { content: Ok(content), .. } => {
                 let mut bytes = Vec::new();
                 for chunk in content.utf8_chunks() {
                     bytes.extend(self.translate_text(chunk.valid(), world).bytes());
@@ -164,7 +164,7 @@ impl Pasted {
                 }
                 *content = bytes.into();
             }
-            Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } | Input::HandIn { .. } => {}
+            Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } | Input::LocalFile { .. } => {}
         }
         input
     }

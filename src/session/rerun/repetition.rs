@@ -177,7 +177,7 @@ impl<'a> Repetition<'a> {
 fn is_ready(session: &Session, terminals: &TerminalMap, own: &UserInput) -> bool {
     match own.input {
         Input::Typed { terminal, .. } => own.prompt.is_none() || session.is_idle(terminals.get(terminal)),
-        Input::HandIn { terminal, .. } => {
+        Input::LocalFile { terminal, .. } => {
             let id = terminals.get(terminal);
             session.is_idle(id)
                 || session.edited_file(id).is_some()

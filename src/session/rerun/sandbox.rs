@@ -25,7 +25,7 @@ impl Session {
         copy.busy.clear();
         copy.clients.clear();
         copy.saves.clear();
-        copy.world.env.asking.loads.values_mut().for_each(|load| load.is_suspended = !with_traffic);
+        copy.world.env.requests.loads.values_mut().for_each(|load| load.is_suspended = !with_traffic);
         copy
     }
 

@@ -32,7 +32,7 @@ impl TerminalMap {
             Input::Typed { terminal, .. }
             | Input::Resize { terminal, .. }
             | Input::Interrupt { terminal }
-            | Input::HandIn { terminal, .. } => *terminal = self.get(*terminal),
+            | Input::LocalFile { terminal, .. } => *terminal = self.get(*terminal),
             Input::Put { .. } => {}
         }
         // The only failure is a syntax error, and the original has parsed the same line.

@@ -149,7 +149,7 @@ impl Observer {
                     previous.is_query = false;
                 }
             }
-            Input::Interrupt { terminal } | Input::HandIn { terminal, .. } => {
+            Input::Interrupt { terminal } | Input::LocalFile { terminal, .. } => {
                 own.line = self.running.get(terminal).copied();
             }
             Input::Open { .. } | Input::Resize { .. } | Input::Put { .. } => {}
@@ -290,7 +290,7 @@ impl UserInputs {
     pub(crate) fn need_trace(&self) -> bool {
         self.inputs.iter().any(|input| match &input.input {
             Input::Typed { text, .. } => !input.is_query && may_read_trace(text),
-            Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. } => {
+            Input::Put { content, .. } | Input::LocalFile { content: Ok(content), .. } => {
                 may_read_trace(&String::from_utf8_lossy(content))
             }
             _ => false,

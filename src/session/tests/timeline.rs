@@ -21,14 +21,14 @@ impl Fixture {
                 assert_eq!(self.timeline.run_terminal(self.terminal, until), Stop::Idle);
                 self.timeline.take_output(self.terminal).into_iter().map(|chunk| chunk.text).collect()
             }
-            Ok(EnterOutcome::Told(text)) => text,
+            Ok(EnterOutcome::Output(text)) => text,
             Ok(EnterOutcome::Aside { mut session, terminal }) => {
                 let until = session.world().now() + Duration::from_hours(1);
                 assert_eq!(session.run_terminal(terminal, until), Stop::Idle);
                 self.timeline.finish_aside(self.terminal, &session, terminal);
                 session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect()
             }
-            Ok(EnterOutcome::Asks) => "asks".into(),
+            Ok(EnterOutcome::NeedsFork) => "asks".into(),
             Err(error) => error.to_string(),
         }
     }

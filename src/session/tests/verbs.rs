@@ -25,7 +25,7 @@ fn put_requests_the_file_from_the_front_end() {
     let mut lab = TestShell::new();
     lab.session.type_lines(lab.terminal, "put a.txt as b.txt; cat b.txt; put c as d\nfalse $? || echo failed").unwrap();
     let until = lab.session.world().now() + Duration::from_hours(1);
-    assert_eq!(lab.session.run_terminal(lab.terminal, until), Stop::Wants);
+    assert_eq!(lab.session.run_terminal(lab.terminal, until), Stop::NeedsFile);
     assert_eq!(lab.session.file_requests(), [FileRequest { terminal: lab.terminal, local: "a.txt".into() }]);
     lab.session.supply_input(lab.terminal, Ok(b"inside\n".as_slice().into()));
     assert_eq!(lab.session.file_requests()[0].local, "c");

@@ -168,7 +168,7 @@ impl Timeline {
                     let item = JournalItem::Typed(Prompt::of(&session.world, host), Marker::strip_all(text).into());
                     self.journal.push(Entry { position, terminal: *terminal, item, message: None });
                 }
-                Input::HandIn { terminal, content: Ok(line) }
+                Input::LocalFile { terminal, content: Ok(line) }
                     if before(terminal).is_some_and(|previous| previous.echoes) =>
                 {
                     self.record_echo(*terminal, line, position);

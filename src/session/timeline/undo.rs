@@ -54,7 +54,7 @@ impl Timeline {
         let found = self.head.inputs.iter().enumerate().rposition(|(index, entry)| match &entry.input {
             Input::Typed { .. } => last_write == Some(index),
             Input::Put { .. } => !self.head.is_share_import(index),
-            Input::HandIn { .. } => self.head.editing.saved_by(index).is_some(),
+            Input::LocalFile { .. } => self.head.editing.saved_by(index).is_some(),
             Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } => false,
         });
         found.ok_or(TravelError::NothingToUndo)

@@ -102,7 +102,7 @@ mod tests {
         assert!(matches!(timeline.enter(id, "on w1; wait 65s"), Ok(EnterOutcome::Begun)));
         timeline.run_terminal(id, Time::ZERO + Duration::from_minutes(2));
         assert_eq!(timeline.prompt(id).to_string(), "w1 1m05s$ ");
-        assert!(matches!(timeline.enter(id, "seek 30s"), Ok(EnterOutcome::Told(_))));
+        assert!(matches!(timeline.enter(id, "seek 30s"), Ok(EnterOutcome::Output(_))));
         assert_eq!(timeline.prompt(id).to_string(), "w1 30s (past)$ ");
     }
 

@@ -73,18 +73,18 @@ impl Session {
 
     fn open_page(&mut self, client: ClientId, to: (Ipv4Addr, u16), request: &Arc<HttpRequest>) {
         let number = self.world.ask(RequestSource::Outside, to, Some(BROWSER_TIMEOUT), RequestOrigin::Client(client));
-        self.world.env.asking.describe(number, request.clone());
+        self.world.env.requests.describe(number, request.clone());
     }
 
     /// Counts the requests of a terminal's loads under a step name, for `load(STEP)` in conditions.
     pub(crate) fn track_loads(&mut self, id: TerminalId, step: &str) {
-        self.world.env.asking.traffic.track(id.0, step);
+        self.world.env.requests.traffic.track(id.0, step);
     }
 
     /// Like [`Self::track_loads`], and also keeps each period in which every request failed.
     pub(crate) fn track_streaks(&mut self, id: TerminalId, step: &str) {
         self.track_loads(id, step);
-        self.world.env.asking.traffic.keep_streaks(id.0);
+        self.world.env.requests.traffic.keep_streaks(id.0);
     }
 
     /// Starts sending requests to a comma-separated list of hosts, or from a container to a name. Returns the ID of the
@@ -117,7 +117,7 @@ impl Session {
             to: (targets[0], port),
             every,
             count,
-            patience: options.timeout.unwrap_or(LOAD_TIMEOUT),
+            timeout: options.timeout.unwrap_or(LOAD_TIMEOUT),
         };
         let header = request.header.as_deref().or(hosts.split(',').next()).unwrap_or_default();
         let sent = HttpRequest {
@@ -127,7 +127,7 @@ impl Session {
             ..HttpRequest::for_host(header, port, None)
         };
         let number = self.world.start_load(parameters, &targets, Some(id.0), client);
-        if let Some(load) = self.world.env.asking.loads.get_mut(&number) {
+        if let Some(load) = self.world.env.requests.loads.get_mut(&number) {
             (load.request, load.name) = (Arc::new(sent.as_probe()), source.map(|_| hosts.into()));
             (load.retries, load.is_background) = (Retries::new(options.retries, options.backoff), options.background);
             arrivals.into_iter().for_each(|arrivals| load.follow(arrivals));
@@ -137,7 +137,7 @@ impl Session {
 
     /// Removes a finished load, and returns its summary and its exit status.
     pub(super) fn end_load(&mut self, load: u32) -> Option<(Text, i32)> {
-        let load = self.world.env.asking.end_load(load)?;
+        let load = self.world.env.requests.end_load(load)?;
         let mut summary = reach::load_text(&self.world, &load, !self.is_restricted());
         let Omitted { outages, served } = load.omitted;
         if outages + served > 0 {
@@ -175,14 +175,14 @@ impl Session {
 
     /// Delivers a response or a timer to a terminal's process.
     pub(in crate::session) fn handle_client_event(&mut self, id: TerminalId, event: ClientEvent) {
-        if let ClientEvent::Heard { outcome, took, request, .. } = &event {
+        if let ClientEvent::RequestEnded { outcome, took, request, .. } = &event {
             self.log_response(id, *request, outcome, *took);
         }
         let Some(process) = self.terminals[id.0].process.as_mut() else { return };
         match (process, event) {
             (
                 Process::Browser { client, to, http_request, times, failed },
-                ClientEvent::Heard { outcome, took, request, .. },
+                ClientEvent::RequestEnded { outcome, took, request, .. },
             ) => {
                 *times -= 1;
                 *failed |= outcome.word() != "ok";
@@ -205,7 +205,7 @@ impl Session {
                 self.end_process(id, client, status);
             }
             (Process::NetworkClient { journal, .. }, event) => {
-                if let ClientEvent::Heard { outcome, took, request, .. } = event {
+                if let ClientEvent::RequestEnded { outcome, took, request, .. } = event {
                     journal.push(JournalEntry::Page(outcome, took, request));
                 }
                 self.resume_network_client(id);

@@ -211,7 +211,7 @@ impl Model {
     fn work(&mut self, index: usize) {
         let flow = &self.windows[index].presenter.guide.flow;
         match (flow.phase(), flow.step()) {
-            (Phase::Works, Some(step)) => {
+            (Phase::Task, Some(step)) => {
                 let line = format!("docker run -d -l job={} nginx:1.25", step.id);
                 self.type_line(index, &line);
             }

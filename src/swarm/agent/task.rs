@@ -218,7 +218,7 @@ impl AgentTask {
             self.operation += 1;
             self.sleeping = true;
             out.actions.push(Action::Cancel { task: self.task.key });
-            out.alarms.push((now + RETRY_DELAY, AgentTimer::Task(self.task.key, self.operation)));
+            out.timers.push((now + RETRY_DELAY, AgentTimer::Task(self.task.key, self.operation)));
             // The cancelled step reports the unchanged state with a new timestamp.
             self.timestamp = now;
             self.status_changed = true;
@@ -243,7 +243,7 @@ impl AgentTask {
             self.has_paused = true;
             self.sleeping = true;
             self.operation += 1;
-            out.alarms.push((now + pause, AgentTimer::Task(self.task.key, self.operation)));
+            out.timers.push((now + pause, AgentTimer::Task(self.task.key, self.operation)));
         }
     }
 
@@ -335,7 +335,7 @@ impl AgentTask {
                 }
                 self.operation += 1;
                 self.sleeping = true;
-                out.alarms.push((now + RETRY_DELAY, AgentTimer::Task(self.task.key, self.operation)));
+                out.timers.push((now + RETRY_DELAY, AgentTimer::Task(self.task.key, self.operation)));
                 return false;
             }
             Outcome::Started => self.set(TaskState::Running, "started", now),

@@ -103,7 +103,7 @@ impl NodeNetworkUsage {
 
     /// Records the networks of the node's standalone containers.
     pub(super) fn containers(&mut self, node: &Node) {
-        let allocated = node.guests.iter().filter(|container| container.place.address.is_some());
+        let allocated = node.container_attachments.iter().filter(|container| container.place.address.is_some());
         let networks: Vec<NetworkKey> = allocated.map(|container| container.place.network.key).collect();
         if networks.is_empty() {
             self.containers.remove(&node.key);
@@ -123,7 +123,7 @@ impl NodeNetworkUsage {
         node: &Node,
         networks: &mut Networks,
     ) -> Option<Arc<[ContainerAttachment]>> {
-        let mut containers = node.guests.to_vec();
+        let mut containers = node.container_attachments.to_vec();
         let mut changed = false;
         for container in containers.iter_mut().filter(|container| container.place.address.is_none()) {
             let attachment = match container.wanted {
@@ -163,7 +163,7 @@ impl NodeNetworkUsage {
     pub(super) fn is_allocated(&self, node: &Node, ingress: Option<NetworkKey>) -> bool {
         let wanted = NetworkSet::of(self.networks(node.key).chain(ingress));
         let attached = NetworkSet::of(node.attachments.iter().map(|attachment| attachment.network.key));
-        node.guests.iter().all(|container| container.place.address.is_some()) && wanted == attached
+        node.container_attachments.iter().all(|container| container.place.address.is_some()) && wanted == attached
     }
 
     /// Reconciles a node's attachments: keeps those still needed, appends new ones (ingress last) and releases the

@@ -23,7 +23,7 @@ pub struct RenewCall {
     /// The request ID, unique on that host.
     pub number: u32,
     /// The certificate that the node presented.
-    pub shown: Certificate,
+    pub presented: Certificate,
     /// The manager that forwarded the request, if any.
     pub via: Option<HostId>,
     /// The request came from the leader itself over its local socket.
@@ -154,8 +154,8 @@ fn renew(call: &RenewCall, tx: &mut Transaction) -> Result<(Certificate, Kek), A
     };
     let request = IssueRequest {
         has_csr: true,
-        local: call.local.then_some(call.shown.node),
-        shown: Some(&call.shown),
+        local: call.local.then_some(call.presented.node),
+        presented: Some(&call.presented),
         token: "",
     };
     let find = |id: Id, tx: &Transaction| tx.state().nodes.values().find(|node| node.id == id).cloned();

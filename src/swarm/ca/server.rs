@@ -41,7 +41,7 @@ pub struct IssueRequest<'a> {
     /// The local node's ID, if the request came over the manager's local socket.
     pub local: Option<Id>,
     /// The certificate presented in the TLS handshake.
-    pub shown: Option<&'a Certificate>,
+    pub presented: Option<&'a Certificate>,
     /// The join token.
     pub token: &'a str,
 }
@@ -80,7 +80,7 @@ pub fn decide(
         Authority::Running => {}
     }
     let existing_node = request.local.or_else(|| {
-        let presented = request.shown.filter(|presented| presented.verify(context.root.id, wall).is_ok())?;
+        let presented = request.presented.filter(|presented| presented.verify(context.root.id, wall).is_ok())?;
         authorize(Some(presented), NODES, context.organization, context.blacklist).ok()
     });
     if let Some(node) = existing_node {
@@ -134,7 +134,7 @@ mod tests {
         }
 
         fn request(&self, presented: Option<&Certificate>, token: &str, hours: i64) -> Result<Decision, String> {
-            let request = IssueRequest { has_csr: true, local: None, shown: presented, token };
+            let request = IssueRequest { has_csr: true, local: None, presented, token };
             let wall = Time::ZERO + Duration::from_hours(hours);
             decide(Authority::Running, &request, &self.context(), wall, |id| (id == NODE).then_some(Role::Manager))
                 .map_err(|error| error.message)
@@ -191,7 +191,7 @@ mod tests {
     fn a_stopped_or_starting_ca_rejects_requests() {
         let ca = fixture();
         let text = |authority, has_csr| {
-            let request = IssueRequest { has_csr, local: Some(NODE), shown: None, token: "" };
+            let request = IssueRequest { has_csr, local: Some(NODE), presented: None, token: "" };
             decide(authority, &request, &ca.context(), Time::ZERO, |_| Some(Role::Worker))
                 .map_err(|error| error.message)
         };

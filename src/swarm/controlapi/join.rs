@@ -61,7 +61,7 @@ pub fn new_node(
         status: NodeStatus { state: NodeState::Unknown, message: "", addr },
         certificate: Default::default(),
         attachments: Arc::default(),
-        guests: Arc::default(),
+        container_attachments: Arc::default(),
         host,
     }
 }

@@ -155,7 +155,7 @@ fn check_unused(network: &Network, state: &State) -> Result<(), ApiError> {
             && task.status.state <= TaskState::Running
             && task.spec.uses.networks.contains(&network.key)
     });
-    let mut containers = state.nodes.values().flat_map(|node| node.guests.iter());
+    let mut containers = state.nodes.values().flat_map(|node| node.container_attachments.iter());
     let container =
         || containers.find(|container| container.place.network.key == network.key).map(|container| container.id);
     match task.map(|task| task.id).or_else(container) {
@@ -241,7 +241,8 @@ pub fn status(network: &Network, state: &State) -> Option<api::NetworkStatus> {
     let nodes = state.nodes.values().flat_map(|node| node.attachments.iter());
     let live = state.tasks.values().filter(|task| task.status.state <= TaskState::Running);
     let tasks = live.flat_map(|task| task.networks.iter());
-    let containers = state.nodes.values().flat_map(|node| node.guests.iter().map(|container| &container.place));
+    let containers =
+        state.nodes.values().flat_map(|node| node.container_attachments.iter().map(|container| &container.place));
     for attached in
         services.chain(nodes).chain(tasks).chain(containers).filter(|attached| attached.network.key == network.key)
     {

@@ -192,11 +192,11 @@ pub struct Engine {
 #[derive(Clone, Debug, Default)]
 pub struct EngineOutbox {
     /// Timers to set.
-    pub alarms: Vec<(Time, EngineTimer)>,
+    pub timers: Vec<(Time, EngineTimer)>,
     /// Results for the agent: task, operation and outcome.
     pub outcomes: Vec<(TaskKey, u32, Outcome)>,
     /// Events for the trace.
-    pub happened: Vec<ContainerEvent>,
+    pub container_events: Vec<ContainerEvent>,
     /// Responses to client requests.
     pub answers: Vec<(ClientId, u64, Result<Response, ApiError>)>,
     /// Events for `docker events`.
@@ -274,13 +274,13 @@ impl Engine {
                     Some(task) => self.prepare(task, operation, cx, out),
                     None => {
                         let timer = EngineTimer::Attached(key, operation);
-                        out.alarms.push((cx.now + ATTACHMENT_TIMEOUT, timer));
+                        out.timers.push((cx.now + ATTACHMENT_TIMEOUT, timer));
                     }
                 }
             }
             Action::Attach(attachments, container_attachments) => {
                 for (at, task, operation) in self.provision.attach(attachments, container_attachments, cx.now) {
-                    out.alarms.push((at, EngineTimer::Attached(task, operation)));
+                    out.timers.push((at, EngineTimer::Attached(task, operation)));
                 }
             }
             Action::Provide { complete, files, gone: removed } => self.provision.provide(complete, files, &removed),

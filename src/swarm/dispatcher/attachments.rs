@@ -66,7 +66,7 @@ impl Dispatcher {
     pub(super) fn write_attachment_requests(&mut self, tx: &mut Transaction) {
         for (key, request) in std::mem::take(&mut self.attachment_requests) {
             let Some(node) = tx.state().nodes.get(key).cloned() else { continue };
-            let mut containers: Vec<ContainerAttachment> = node.guests.to_vec();
+            let mut containers: Vec<ContainerAttachment> = node.container_attachments.to_vec();
             match request {
                 AttachmentRequest::Attach { container, network, wanted } => {
                     // The network may have been removed meanwhile. The requester then times out.
@@ -90,12 +90,12 @@ impl Dispatcher {
                         entry.container == container && network.is_none_or(|key| entry.place.network.key == key)
                     };
                     containers.retain(|entry| !is_detached(entry));
-                    if containers.len() == node.guests.len() {
+                    if containers.len() == node.container_attachments.len() {
                         continue;
                     }
                 }
             }
-            tx.put_node(Node { guests: containers.into(), ..Node::clone(&node) }, ChangeReason::Request);
+            tx.put_node(Node { container_attachments: containers.into(), ..Node::clone(&node) }, ChangeReason::Request);
         }
     }
 }

@@ -87,7 +87,7 @@ impl Dispatcher {
             return;
         }
         if let Some(session) = self.sessions.get(&node.key).filter(|session| session.id != 0) {
-            self.outgoing.push((session.route, ToAgent::Certificate { session: session.id, news: update }));
+            self.outgoing.push((session.route, ToAgent::Certificate { session: session.id, certificate: update }));
         }
     }
 

@@ -35,7 +35,7 @@ pub enum ToDispatcher {
         /// The node's description.
         description: Arc<NodeDescription>,
         /// The certificate that the node presented.
-        shown: Option<Certificate>,
+        presented: Option<Certificate>,
     },
     /// Keeps the session alive.
     Heartbeat {
@@ -56,7 +56,7 @@ pub enum ToDispatcher {
         reports: Vec<(TaskKey, Report)>,
     },
     /// Attaches a standalone container to a network, or detaches it.
-    Guest {
+    Attach {
         /// The container's node.
         node: NodeKey,
         /// The session ID.
@@ -115,11 +115,11 @@ pub enum ToAgent {
         /// The node's desired role.
         role: Role,
         /// The node's certificate status.
-        news: CertificateUpdate,
+        certificate: CertificateUpdate,
         /// The node's load balancer attachments.
         attachments: Arc<[Attachment]>,
         /// The attachments of its standalone containers.
-        guests: Arc<[ContainerAttachment]>,
+        container_attachments: Arc<[ContainerAttachment]>,
     },
     /// The node's network attachments changed.
     Attachments {
@@ -128,7 +128,7 @@ pub enum ToAgent {
         /// All of the node's load balancer attachments.
         attachments: Arc<[Attachment]>,
         /// All attachments of its standalone containers.
-        guests: Arc<[ContainerAttachment]>,
+        container_attachments: Arc<[ContainerAttachment]>,
     },
     /// An attach request for a standalone container was rejected.
     NotAttached {
@@ -146,7 +146,7 @@ pub enum ToAgent {
         /// The session ID.
         session: u64,
         /// The current status.
-        news: CertificateUpdate,
+        certificate: CertificateUpdate,
     },
     /// The node's desired role changed.
     DesiredRole {

@@ -62,7 +62,7 @@ impl Bench {
             id,
             addr: Ipv4Addr::LOCALHOST,
             description: Arc::default(),
-            shown: None,
+            presented: None,
         };
         self.send(from, &register)
     }
@@ -84,11 +84,11 @@ impl Bench {
                 self.dispatcher.written(&self.state, self.now, &mut self.out);
             }
             messages.append(&mut self.take_outgoing());
-            let Some(next) = (0..self.out.alarms.len()).min_by_key(|&at| self.out.alarms[at].0) else { break };
-            if self.out.alarms[next].0 > end {
+            let Some(next) = (0..self.out.timers.len()).min_by_key(|&at| self.out.timers[at].0) else { break };
+            if self.out.timers[next].0 > end {
                 break;
             }
-            let (at, timer) = self.out.alarms.remove(next);
+            let (at, timer) = self.out.timers.remove(next);
             self.now = self.now.max(at);
             self.dispatcher.on_timer(timer, &self.state, self.now, &mut self.out);
         }

@@ -64,7 +64,8 @@ impl Addresses {
                 let unchanged = old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.attachments, &new.attachments));
                 let violation =
                     if unchanged { None } else { self.record(&new.attachments, Holder::Node(new.key), state) };
-                let unchanged = old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.guests, &new.guests));
+                let unchanged =
+                    old.as_ref().is_some_and(|old| Arc::ptr_eq(&old.container_attachments, &new.container_attachments));
                 if unchanged { violation } else { self.record_containers(new, state).or(violation) }
             }
             _ => None,
@@ -73,7 +74,7 @@ impl Addresses {
 
     fn record_containers(&mut self, node: &Node, state: &State) -> Option<InvariantViolation> {
         let mut violation = None;
-        for attached in node.guests.iter() {
+        for attached in node.container_attachments.iter() {
             let holder = Holder::Container(node.key, attached.container);
             violation = violation.or(self.record(std::slice::from_ref(&attached.place), holder, state));
         }
@@ -115,7 +116,7 @@ impl Holder {
             Holder::Service(key) => state.services.get(key).is_some_and(|service| contains(&service.endpoint.vips)),
             Holder::Node(key) => state.nodes.get(key).is_some_and(|node| contains(&node.attachments)),
             Holder::Container(key, container) => state.nodes.get(key).is_some_and(|node| {
-                let of_container = node.guests.iter().filter(|attached| attached.container == container);
+                let of_container = node.container_attachments.iter().filter(|attached| attached.container == container);
                 of_container.into_iter().any(|attached| contains(std::slice::from_ref(&attached.place)))
             }),
         }

@@ -171,5 +171,5 @@ fn lines_from_a_stale_session_are_dropped() {
     assert_eq!(bench.broker.doubted(NodeKey(0), 1), Some(HostId(0)));
     bench.broker.connect(NodeKey(0), 9, route(0));
     assert_eq!(bench.broker.doubted(NodeKey(0), 1), None);
-    assert_eq!(bench.out.alarms.len(), 3);
+    assert_eq!(bench.out.timers.len(), 3);
 }

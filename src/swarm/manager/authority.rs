@@ -18,28 +18,30 @@ impl Manager {
         if self.leads() {
             return self.leader_renew(call, cx);
         }
-        let RenewCall { number, host, shown, via, .. } = call;
+        let RenewCall { number, host, presented, via, .. } = call;
         match self.remote_leader(cx.host) {
-            Some(leader) if via.is_none() => cx.send(leader, Body::Renew { number, host, shown, via: Some(cx.host) }),
+            Some(leader) if via.is_none() => {
+                cx.send(leader, Body::Renew { number, host, presented, via: Some(cx.host) })
+            }
             _ => cx.send(from, Body::RenewDone { number, host, result: Arc::new(Err(NO_LEADER.to_owned())) }),
         }
     }
 
     /// Authorises an agent's registration. Returns false after rejecting and tracing an unauthorised one.
     pub(super) fn authorize_agent(&mut self, route: Route, message: &ToDispatcher, cx: &mut Context<'_>) -> bool {
-        let ToDispatcher::Register { node, shown: Some(shown), .. } = message else { return true };
+        let ToDispatcher::Register { node, presented: Some(presented), .. } = message else { return true };
         let Some(cluster) = &self.state.cluster else { return true };
-        match authorize(Some(shown), NODES, cluster.id, &cluster.blacklist) {
+        match authorize(Some(presented), NODES, cluster.id, &cluster.blacklist) {
             Ok(id) => {
                 let node = self.state.nodes.get(*node).map(|node| (node.id, node.host));
                 let registration =
-                    Registration { certificate: *shown, id, node, from: route.host, cluster: cluster.clone() };
+                    Registration { certificate: *presented, id, node, from: route.host, cluster: cluster.clone() };
                 cx.audit(Audit::Registered(Box::new(registration)));
                 true
             }
             Err(denied) => {
                 let text = denied.error().message.as_str().into();
-                if self.denied.insert(route.host, shown.serial) != Some(shown.serial) {
+                if self.denied.insert(route.host, presented.serial) != Some(presented.serial) {
                     cx.trace(Trace::Refused { peer: route.host, text });
                 }
                 let message = ToAgent::Refused { session: 0, refusal: DispatcherError::Denied };

@@ -293,10 +293,10 @@ impl Manager {
         if !cx.loops.turns.is_empty() {
             cx.loops.turns.drain(..).for_each(|writer| leader.request_turn(writer));
         }
-        for &(at, timer) in &cx.loops.alarms {
+        for &(at, timer) in &cx.loops.timers {
             cx.outputs.push_back(Output::SetTimer(leader.term, timer, at));
         }
-        cx.loops.alarms.clear();
+        cx.loops.timers.clear();
         if !leader.dispatcher.outgoing.is_empty() {
             leader.send_to_agents(cx);
         }

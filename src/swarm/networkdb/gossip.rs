@@ -92,11 +92,11 @@ pub struct GossipOutput<V> {
     /// Packets, in the order of sending.
     pub sends: Vec<Send<V>>,
     /// Events for watchers, in order.
-    pub news: Vec<GossipEvent<V>>,
+    pub events: Vec<GossipEvent<V>>,
 }
 
 impl<V> Default for GossipOutput<V> {
     fn default() -> Self {
-        GossipOutput { sends: Vec::new(), news: Vec::new() }
+        GossipOutput { sends: Vec::new(), events: Vec::new() }
     }
 }

@@ -29,7 +29,7 @@ pub struct Node {
     /// The node's load balancer addresses, one per network in use on it.
     pub attachments: Arc<[Attachment]>,
     /// The network attachments of the node's standalone containers.
-    pub guests: Arc<[ContainerAttachment]>,
+    pub container_attachments: Arc<[ContainerAttachment]>,
     /// The simulated host that runs the node. A real swarm knows only `status.addr`.
     pub host: HostId,
 }

@@ -21,7 +21,7 @@ pub fn plain_node(key: NodeKey, hostname: &str) -> Node {
         },
         role: Role::Worker,
         attachments: Arc::default(),
-        guests: Arc::default(),
+        container_attachments: Arc::default(),
         description: Arc::new(NodeDescription {
             hostname: hostname.into(),
             os: "linux".into(),

@@ -122,7 +122,7 @@ impl Updaters {
             self.drive(task.service, now, &mut deferred, |updater, cx| updater.task_updated(task, worker_is_first, cx));
             let turns = if self.rollback_overtakes(task) { &mut out.turns } else { &mut self.deferred_turns };
             turns.append(&mut deferred.turns);
-            out.alarms.append(&mut deferred.alarms);
+            out.timers.append(&mut deferred.timers);
         }
     }
 

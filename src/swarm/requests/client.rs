@@ -35,7 +35,7 @@ pub enum PendingOperation {
         /// The server's address and port.
         to: (Ipv4Addr, u16),
         /// The client's timeouts.
-        patience: RequestTimeouts,
+        timeouts: RequestTimeouts,
         /// An earlier request whose connection is reused.
         on: Option<u64>,
         /// The request.
@@ -161,9 +161,7 @@ impl<'a> Client<'a> {
         reuse: Option<u64>,
         request: HttpRequest,
     ) -> (Outcome, Duration, u64) {
-        match self
-            .next_result(|| Err(PendingOperation::Page { to, patience: timeouts, on: reuse, what: Arc::new(request) }))
-        {
+        match self.next_result(|| Err(PendingOperation::Page { to, timeouts, on: reuse, what: Arc::new(request) })) {
             Some(JournalEntry::Page(outcome, took, number)) => (outcome, took, number),
             _ => (Outcome::TimedOut, Duration::ZERO, 0),
         }

@@ -64,7 +64,7 @@ pub struct LoadParameters {
     /// The total number of requests.
     pub count: u64,
     /// The timeout of each request.
-    pub patience: Duration,
+    pub timeout: Duration,
 }
 
 /// A running or finished load and its results.

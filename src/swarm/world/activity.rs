@@ -72,8 +72,8 @@ impl World {
 
     /// Increases whenever a request that is given the same backends may have another outcome.
     pub(crate) fn routes_revision(&self) -> u64 {
-        let ChangeCounters { belief, raft: _, hosts, containers, network } = self.env.changes;
-        belief + hosts + containers + network - self.env.activity.routine_changes
+        let ChangeCounters { reported, raft: _, hosts, containers, network } = self.env.changes;
+        reported + hosts + containers + network - self.env.activity.routine_changes
     }
 
     /// The hosts that run a manager or once did, in order.
@@ -100,6 +100,6 @@ impl World {
     pub(crate) fn hosts_weight(&self) -> usize {
         let containers: usize = self.hosts.iter().map(|host| host.engine.containers.len()).sum();
         let tasks = self.manager_hosts().filter_map(|host| Some(host.manager.as_ref()?.state.tasks.len()));
-        4096 * self.hosts.len() + TASK_WEIGHT * tasks.fold(containers, usize::max) + self.env.asking.weight()
+        4096 * self.hosts.len() + TASK_WEIGHT * tasks.fold(containers, usize::max) + self.env.requests.weight()
     }
 }

@@ -54,12 +54,12 @@ impl Host {
         if self.agent.as_ref().is_some_and(|agent| agent.speaks_with(manager) || from == manager) {
             self.agent_do(env, |agent, now, out| agent.receive(message, now, out));
             match message {
-                ToAgent::Registered { news, .. } => {
-                    self.certificate_news(news, env);
+                ToAgent::Registered { certificate, .. } => {
+                    self.update_certificate(certificate, env);
                     let first = std::mem::take(&mut self.restore_pending);
                     self.restore_attachments(first, env);
                 }
-                ToAgent::Certificate { news, .. } => self.certificate_news(news, env),
+                ToAgent::Certificate { certificate, .. } => self.update_certificate(certificate, env),
                 ToAgent::Attachments { .. } => self.attachments_changed(false, env),
                 ToAgent::NotAttached { container, network, error, .. } => {
                     self.attachment_refused(*container, network, error, env);
@@ -107,13 +107,13 @@ impl Host {
     /// Empties the outbox, which keeps its capacity for the next event.
     fn apply_agent_outputs(&mut self, out: &mut AgentOutbox, env: &mut Env) {
         let now = env.kernel.now();
-        for &(at, timer) in &out.alarms {
+        for &(at, timer) in &out.timers {
             env.schedule_ranked(now.max(now + self.clock.timer(at - now)), Event::Agent(self.id, self.boot, timer));
         }
-        out.alarms.clear();
+        out.timers.clear();
         for (manager, mut message) in out.sends.drain(..) {
-            if let ToDispatcher::Register { shown, .. } = &mut message {
-                *shown = self.disk.credentials.as_ref().map(|credentials| credentials.certificate);
+            if let ToDispatcher::Register { presented, .. } = &mut message {
+                *presented = self.disk.credentials.as_ref().map(|credentials| credentials.certificate);
                 let no_route = |dialled| env.no_route_at(self.id, manager, dialled);
                 if let Some((at, timer)) = self.agent.as_ref().and_then(|agent| agent.registration_failure(no_route)) {
                     env.kernel.schedule(at, Event::Agent(self.id, self.boot, timer));

@@ -56,7 +56,7 @@ impl Env {
 
     /// Records that requests have exceeded a limit of the simulator, so that their results no longer describe the application.
     pub(super) fn exceed_limit(&mut self, message: Text) {
-        self.asking.traffic.exceeded_limit.get_or_insert_with(|| message.clone());
+        self.requests.traffic.exceeded_limit.get_or_insert_with(|| message.clone());
         self.assume(message);
     }
 }

@@ -28,7 +28,7 @@ impl Host {
             overlays: &self.network,
             peers: &peers,
             ipvs: env.settings.ipvs,
-            cpu: env.asking.servers.host(id),
+            cpu: env.requests.servers.host(id),
             net: &env.net,
             names: &env.names,
             seed: env.seed,

@@ -23,12 +23,12 @@ impl Host {
     pub(super) fn engine_outputs(&mut self, mut out: Box<EngineOutbox>, env: &mut Env) {
         self.engine.assumptions.drain(..).for_each(|message| env.assume(message));
         self.engine.tell_provision(env.kernel.now(), &mut out);
-        for (at, timer) in out.alarms.drain(..) {
+        for (at, timer) in out.timers.drain(..) {
             // Timers that expired while the daemon was paused fire now.
             let at = at.max(env.kernel.now());
             env.kernel.schedule(at, Event::Engine(self.id, timer));
         }
-        for event in out.happened.drain(..) {
+        for event in out.container_events.drain(..) {
             env.record(match event {
                 ContainerEvent::Started(name, ports) => TraceEvent::ContainerStarted { host: self.id, name, ports },
                 ContainerEvent::Ended { name, code, oom, asked: requested } => {

@@ -125,15 +125,15 @@ pub enum Event {
     Flap(HostId, HostId, u64) = 19,
     /// A timer of a node's networks.
     Network(HostId, Boot, NetworkTimer) = 20,
-    /// Gossip delivery: one node's updates reach another.
-    News {
+    /// One node's updates reach another.
+    GossipDelivery {
         /// The node that owns the records.
         from: HostId,
         /// The recipient.
         to: HostId,
     } = 21,
-    /// Suspicion timeout: a node's failure detector declares a peer dead.
-    Silent {
+    /// A node's failure detector declares a peer dead.
+    SuspicionTimeout {
         /// The node that detects the failure.
         host: HostId,
         /// The suspected node.
@@ -141,12 +141,12 @@ pub enum Event {
         /// The event is ignored if the peer has responded since this time.
         since: Time,
     } = 22,
-    /// Request timer: the next step of a request between programs is due.
-    Asking(u64) = 23,
-    /// Load timer: the next request of a load is due.
-    Client(u32) = 24,
-    /// Key check: the validity of the nodes' gossip keys may have changed.
-    Keys = 25,
+    /// The next step of a request between programs is due.
+    RequestTimer(u64) = 23,
+    /// The next request of a load is due.
+    LoadTimer(u32) = 24,
+    /// The validity of the nodes' gossip keys may have changed.
+    KeyCheck = 25,
     /// A packet-level gossip event or, if `None`, delivery of the updates that nodes have received.
     Gossip(Option<Arc<plane::Event<Record>>>) = 26,
 }
@@ -176,11 +176,11 @@ impl Hash for Event {
             }
             Event::Engine(host, timer) => (host, timer).hash(state),
             Event::Network(host, boot, timer) => (host, boot, timer).hash(state),
-            Event::News { from, to } => (from, to).hash(state),
-            Event::Silent { host, peer, .. } => (host, peer).hash(state),
-            Event::Asking(number) => number.hash(state),
-            Event::Client(load) => load.hash(state),
-            Event::Keys => {}
+            Event::GossipDelivery { from, to } => (from, to).hash(state),
+            Event::SuspicionTimeout { host, peer, .. } => (host, peer).hash(state),
+            Event::RequestTimer(number) => number.hash(state),
+            Event::LoadTimer(load) => load.hash(state),
+            Event::KeyCheck => {}
             Event::Gossip(event) => event.hash(state),
             Event::Call(host, boot, call, timer) => (host, boot, call, timer).hash(state),
             Event::Role(host, boot, timer) => (host, boot, timer).hash(state),
@@ -212,7 +212,9 @@ impl Hash for Packet {
                 (message.reject_hint, message.entries.len()).hash(state);
             }
             Body::ToDispatcher { route, message } => match message {
-                ToDispatcher::Register { node, shown: certificate, .. } => (route, 0u8, node, certificate).hash(state),
+                ToDispatcher::Register { node, presented: certificate, .. } => {
+                    (route, 0u8, node, certificate).hash(state)
+                }
                 ToDispatcher::Heartbeat { node, session } => (route, 1u8, node, session).hash(state),
                 ToDispatcher::Reports { node, session, reports, .. } => {
                     (route, 2u8, node, session).hash(state);
@@ -220,7 +222,7 @@ impl Hash for Packet {
                         (task, report.state, report.timestamp, report.exit_code).hash(state);
                     }
                 }
-                ToDispatcher::Guest { node, session, order: request } => {
+                ToDispatcher::Attach { node, session, order: request } => {
                     (route, 4u8, node, session, request).hash(state)
                 }
                 ToDispatcher::Logs { node, session, subscription, lines, done } => {
@@ -243,7 +245,7 @@ impl Hash for Packet {
                 ToAgent::NotAttached { session, container, error, .. } => {
                     (route, 11u8, session, container, error.status).hash(state);
                 }
-                ToAgent::Attachments { session, attachments, guests: containers } => {
+                ToAgent::Attachments { session, attachments, container_attachments: containers } => {
                     (route, 9u8, session).hash(state);
                     for attachment in attachments.iter().chain(containers.iter().map(|attached| &attached.place)) {
                         (attachment.network.key, attachment.address).hash(state);
@@ -251,7 +253,7 @@ impl Hash for Packet {
                 }
                 ToAgent::Logs { session, order: request } => (route, 10u8, session, request).hash(state),
                 ToAgent::Refused { session, refusal: error } => (route, 4u8, session, error).hash(state),
-                ToAgent::Certificate { session, news: update } => (route, 8u8, session, update).hash(state),
+                ToAgent::Certificate { session, certificate: update } => (route, 8u8, session, update).hash(state),
                 ToAgent::Closed { session } => (route, 5u8, session).hash(state),
                 ToAgent::DesiredRole { session, role } => (route, 6u8, session, role).hash(state),
                 ToAgent::Managers { session, managers } => (route, 7u8, session, managers).hash(state),
@@ -263,7 +265,7 @@ impl Hash for Packet {
                 (stream, part.as_ref().as_ref().map_or(0, |part| part.lines.len())).hash(state);
             }
             Body::Join { call, host, via, .. } => (call, host, via).hash(state),
-            Body::Renew { number, host, shown: certificate, via } => (number, host, certificate, via).hash(state),
+            Body::Renew { number, host, presented: certificate, via } => (number, host, certificate, via).hash(state),
             Body::RenewDone { number, host, result } => (number, host, result.is_ok()).hash(state),
             Body::MemberJoin { number, host, via, .. } => (number, host, via).hash(state),
             Body::MemberJoined { number, host, result, via } => (number, host, result.is_ok(), via).hash(state),

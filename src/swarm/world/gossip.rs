@@ -132,22 +132,22 @@ impl Env {
     /// Schedules the key checks for a node that has gone Down and will miss key rotations.
     pub(super) fn schedule_key_checks(&mut self) {
         for at in self.gossip.key_checks.node_down(self.kernel.now(), self.settings.heartbeat_period) {
-            self.kernel.schedule(at, Event::Keys);
+            self.kernel.schedule(at, Event::KeyCheck);
         }
     }
 
     /// Schedules a key check, if needed, after a node has registered and received the current keys.
     pub(in crate::swarm) fn keys_received(&mut self) {
         if self.gossip.key_checks.node_registered(self.kernel.now()) {
-            self.kernel.schedule_in(Duration::ZERO, Event::Keys);
+            self.kernel.schedule_in(Duration::ZERO, Event::KeyCheck);
         }
     }
 
     fn set_gossip_timers(&mut self, timers: Vec<(Time, Timer)>) {
         for (at, timer) in timers {
             let event = match timer {
-                Timer::Deliver { from, to } => Event::News { from, to },
-                Timer::Suspicion { host, peer, since } => Event::Silent { host, peer, since },
+                Timer::Deliver { from, to } => Event::GossipDelivery { from, to },
+                Timer::Suspicion { host, peer, since } => Event::SuspicionTimeout { host, peer, since },
                 Timer::Round => Event::Gossip(None),
             };
             self.kernel.schedule(at, event);

@@ -299,7 +299,7 @@ impl Host {
             }
             Body::LogsPart { stream, part } => self.log_part(stream, Arc::unwrap_or_clone(part), env),
             Body::Join { call, host, request, via } => self.join_asked(call, host, request, via, from, env),
-            Body::Renew { number, host, shown: certificate, via } => {
+            Body::Renew { number, host, presented: certificate, via } => {
                 self.renew_asked(number, host, certificate, via, from, env)
             }
             Body::RenewDone { number, host, result } => {

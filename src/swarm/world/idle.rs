@@ -132,7 +132,7 @@ impl World {
                 let route = leader.and_then(|leader| leader.dispatcher.expires_at(node, at));
                 route.is_none_or(|route| self.env.idle.sessions.is_asleep(route.host, (host, node)))
             }
-            Event::Keys => self.wakes_for_key_rotation(),
+            Event::KeyCheck => self.wakes_for_key_rotation(),
             _ => false,
         }
     }

@@ -41,7 +41,7 @@ impl World {
 
     /// Totals over the requests of every load so far.
     pub fn requests(&self) -> &RequestStats {
-        &self.env.asking.traffic.overall
+        &self.env.requests.traffic.overall
     }
 
     /// Like [`Self::load`]. With several `targets`, the requests go through an external load balancer.
@@ -54,15 +54,15 @@ impl World {
     ) -> u32 {
         let load = Load::new(parameters, targets, terminal, client, self.now());
         let number = client.0;
-        self.env.asking.loads.insert(number, load);
-        self.env.asking.loads_started += 1;
-        self.env.kernel.schedule_in(Duration::ZERO, Event::Client(number));
+        self.env.requests.loads.insert(number, load);
+        self.env.requests.loads_started += 1;
+        self.env.kernel.schedule_in(Duration::ZERO, Event::LoadTimer(number));
         number
     }
 
     /// Makes a load send no further requests. It finishes when those in flight have.
     pub(crate) fn stop_load(&mut self, number: u32) {
-        let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
+        let Some(load) = self.env.requests.loads.get_mut(&number) else { return };
         load.parameters.count = load.parameters.count.min(load.sent);
         self.finish_load_if_done(number);
     }
@@ -72,7 +72,7 @@ impl World {
         let period = |time: Time| (time - Time::ZERO).as_secs() / UPKEEP_SECONDS;
         let (now, hosts) = (self.now(), &self.hosts);
         let is_due = |load: &&mut Load| load.is_background && period(load.span().1) != period(now);
-        if let Some(load) = self.env.asking.loads.get_mut(&number).filter(is_due) {
+        if let Some(load) = self.env.requests.loads.get_mut(&number).filter(is_due) {
             load.trim(|endpoint| hosts[endpoint.host.index()].engine.containers.contains_key(&endpoint.container));
             self.write_access_logs(number);
         }
@@ -81,7 +81,7 @@ impl World {
     /// Runs the external load balancer's health checks if they are due.
     fn check_targets(&mut self, number: u32) {
         let now = self.now();
-        let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
+        let Some(load) = self.env.requests.loads.get_mut(&number) else { return };
         let Some(mut balancer) = load.balancer.take_if(|balancer| balancer.next_check <= now) else { return };
         let LoadParameters { from, to: (_, port), .. } = load.parameters;
         balancer.check(now, |address| {
@@ -98,16 +98,16 @@ impl World {
                 }
             }
         });
-        self.env.asking.loads.entry(number).and_modify(|load| load.balancer = Some(balancer));
+        self.env.requests.loads.entry(number).and_modify(|load| load.balancer = Some(balancer));
     }
 
     /// Handles a load's timer, which fires for each request, each retry and each round of health checks.
     pub(super) fn on_load_timer(&mut self, number: u32) {
         self.check_targets(number);
         let now = self.env.kernel.now();
-        let Some(load) = self.env.asking.loads.get_mut(&number).filter(|load| !load.is_suspended) else { return };
+        let Some(load) = self.env.requests.loads.get_mut(&number).filter(|load| !load.is_suspended) else { return };
         if let Some(attempt) = load.retries.pop_due(now) {
-            load.record_retry(&mut self.env.asking.traffic);
+            load.record_retry(&mut self.env.requests.traffic);
             return self.send_attempt(number, attempt);
         }
         if load.sent >= load.parameters.count {
@@ -120,11 +120,11 @@ impl World {
         let request_due = load.span().1 <= now;
         if request_due {
             load.advance();
-            self.env.asking.traffic.last_sent = Some(now);
+            self.env.requests.traffic.last_sent = Some(now);
         }
         if load.sent < load.parameters.count {
             let next_check = load.balancer.as_ref().map_or(Time::MAX, |balancer| balancer.next_check);
-            self.env.kernel.schedule(load.span().1.min(next_check), Event::Client(number));
+            self.env.kernel.schedule(load.span().1.min(next_check), Event::LoadTimer(number));
         }
         if request_due {
             let gap = if self.env.rules.requests_decide_serving { load.span().1 - now } else { load.parameters.every };
@@ -136,14 +136,14 @@ impl World {
 
     fn send_attempt(&mut self, number: u32, attempt: Attempt) {
         let now = self.env.kernel.now();
-        if self.env.asking.open.len() >= MAX_REQUESTS_IN_FLIGHT && !self.env.asking.servers.is_empty() {
+        if self.env.requests.open.len() >= MAX_REQUESTS_IN_FLIGHT && !self.env.requests.servers.is_empty() {
             self.env.exceed_limit(t!(load_in_flight_limit, limit = MAX_REQUESTS_IN_FLIGHT));
-            self.env.asking.traffic.is_incomplete = true;
-            self.env.asking.loads.entry(number).and_modify(Load::cut_short);
+            self.env.requests.traffic.is_incomplete = true;
+            self.env.requests.loads.entry(number).and_modify(Load::cut_short);
             return self.finish_load_if_done(number);
         }
-        let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
-        let LoadParameters { from, mut to, count, patience: timeout, .. } = load.parameters;
+        let Some(load) = self.env.requests.loads.get_mut(&number) else { return };
+        let LoadParameters { from, mut to, count, timeout: timeout, .. } = load.parameters;
         if let Some(balancer) = &mut load.balancer {
             to.0 = balancer.pick();
         }
@@ -176,11 +176,11 @@ impl World {
             let is_rejected = self.env.rules.requests_decide_serving && container.rejects_browsers(to.1, port);
             let is_certain = sent.lossy_links.is_empty() && !is_rejected && is_accepted;
             if !queues && is_certain && responds_alone(container, sent.bottleneck) && latency <= timeout {
-                if let Some(load) = self.env.asking.loads.get_mut(&number) {
+                if let Some(load) = self.env.requests.loads.get_mut(&number) {
                     load.record_success(
                         backend,
                         (now - attempt.delay, attempt.delay + latency),
-                        &mut self.env.asking.traffic,
+                        &mut self.env.requests.traffic,
                     );
                     if load.is_background || count - attempt.index < MAX_ACCESS_LOG_ENTRIES as u64 {
                         load.access_log.push((now + latency, backend, source_address));
@@ -190,7 +190,7 @@ impl World {
                 return self.finish_load_if_done(number);
             }
         }
-        let Some(request) = self.env.asking.loads.get(&number).map(|load| load.request.clone()) else { return };
+        let Some(request) = self.env.requests.loads.get(&number).map(|load| load.request.clone()) else { return };
         let open = OpenRequest::new(connection, RequestOrigin::Load(number));
         self.track_sent_request(OpenRequest { request, attempt, traced: !queues, ..open }, sent);
     }
@@ -199,7 +199,7 @@ impl World {
     /// request, so a page that was found is remembered until the routes change.
     fn accepts_plain_page(&mut self, number: u32, backend: Endpoint) -> bool {
         let revision = self.routes_revision();
-        let Some(load) = self.env.asking.loads.get_mut(&number) else { return false };
+        let Some(load) = self.env.requests.loads.get_mut(&number) else { return false };
         let criterion = load.request.criterion;
         if criterion == Criterion::ServiceWorks {
             return true;
@@ -223,7 +223,7 @@ impl World {
     /// Notes a finished request for display, with the name of its backend.
     pub(super) fn record_route(&mut self, route: Route, is_subrequest: bool) {
         let now = self.now();
-        let activity = &mut self.env.asking.traffic.activity;
+        let activity = &mut self.env.requests.traffic.activity;
         activity.record(now, route, is_subrequest);
         if let Some(backend) = route.backend
             && !activity.names.contains_key(&backend)
@@ -245,19 +245,19 @@ impl World {
         outcome: &Outcome,
     ) {
         let (now, seed, first_sent) = (self.now(), self.env.seed, sent - attempt.delay);
-        let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
+        let Some(load) = self.env.requests.loads.get_mut(&number) else { return };
         let criterion = load.request.criterion;
         if let Outcome::Answered(response) = outcome
             && criterion.accepts(response)
         {
-            load.record_success(response.by, (first_sent, now - first_sent), &mut self.env.asking.traffic);
+            load.record_success(response.by, (first_sent, now - first_sent), &mut self.env.requests.traffic);
             return self.finish_load_if_done(number);
         }
         let rng = || seed.key("load.backoff", &(number, attempt.index, attempt.retry));
         match load.retries.plan(attempt, sent, now, rng) {
             Some(at) => {
                 load.last_failed = load.last_failed.max(trace);
-                self.env.kernel.schedule(at, Event::Client(number));
+                self.env.kernel.schedule(at, Event::LoadTimer(number));
             }
             None => self.record_load_failure(number, (attempt, first_sent), criterion.word(outcome), trace),
         }
@@ -271,25 +271,25 @@ impl World {
         trace: Option<u64>,
     ) {
         let is_first = attempt.index == 1 && self.env.rules.requests_decide_serving;
-        let continues = if is_first { self.env.asking.unended_outage(number) } else { None };
-        let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
-        load.record_failure((sent, sent + attempt.gap), continues, kind, &mut self.env.asking.traffic);
+        let continues = if is_first { self.env.requests.unended_outage(number) } else { None };
+        let Some(load) = self.env.requests.loads.get_mut(&number) else { return };
+        load.record_failure((sent, sent + attempt.gap), continues, kind, &mut self.env.requests.traffic);
         load.last_failed = load.last_failed.max(trace);
         self.finish_load_if_done(number);
     }
 
     fn finish_load_if_done(&mut self, number: u32) {
         let Some(load) =
-            self.env.asking.loads.get_mut(&number).filter(|load| load.stats.total == load.parameters.count)
+            self.env.requests.loads.get_mut(&number).filter(|load| load.stats.total == load.parameters.count)
         else {
             return;
         };
-        self.env.told.push(ClientEvent::Timer { client: load.client, number: 0 });
+        self.env.client_events.push(ClientEvent::Timer { client: load.client, number: 0 });
         self.write_access_logs(number);
     }
 
     fn write_access_logs(&mut self, number: u32) {
-        let Some(load) = self.env.asking.loads.get_mut(&number) else { return };
+        let Some(load) = self.env.requests.loads.get_mut(&number) else { return };
         let http_request = Arc::clone(&load.request);
         let mut batches: Vec<(Endpoint, Vec<(Time, Ipv4Addr)>)> = Vec::new();
         let mut batch_of = BTreeMap::new();

@@ -199,7 +199,7 @@ impl Host {
                 Body::RenewDone { number, host, result: Arc::new(Err(text)) },
             );
         }
-        let call = RenewCall { host, number, shown: presented, via, local: host == self.id && via.is_none() };
+        let call = RenewCall { host, number, presented, via, local: host == self.id && via.is_none() };
         self.with_manager(env, |manager, cx| manager.on_renew_request(call, from, cx));
     }
 
@@ -287,7 +287,7 @@ fn trace(source: &Host, event: Trace, env: &mut Env) {
         Trace::MemberAdded { peer, members } => TraceEvent::MemberAdded { host, peer, members },
         Trace::MemberRemoved { peer, members } => TraceEvent::MemberRemoved { host, peer, members },
         Trace::Reachable { peer, active } => {
-            env.changes.belief += 1;
+            env.changes.reported += 1;
             TraceEvent::Reachable { host, peer, active }
         }
         Trace::Refused { peer, text } => TraceEvent::Refused { host, peer, text },

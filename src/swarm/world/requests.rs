@@ -73,14 +73,14 @@ pub(super) fn processing_time(image: &ImageBehaviour, rng: Key) -> Duration {
 impl Env {
     /// Enters `stage` until the given time, or until the client times out.
     fn wait_in_stage(&mut self, number: u64, until: Time, stage: Stage) {
-        let Some(open) = self.asking.open.get_mut(&number) else { return };
+        let Some(open) = self.requests.open.get_mut(&number) else { return };
         let (until, stage) = match open.connection.limit {
             // A proxy's read timeout can pass while it connects again to a server whose backlog was full.
             Some(limit) if limit < until => (limit.max(self.kernel.now()), Stage::Done(Outcome::NoAnswer)),
             _ => (until, stage),
         };
         open.stage = stage;
-        self.kernel.schedule(until, Event::Asking(number));
+        self.kernel.schedule(until, Event::RequestTimer(number));
         if let Some(server) = open.server.filter(|_| open.served.is_some()) {
             self.release_worker(server, number);
         }
@@ -103,7 +103,7 @@ impl World {
     }
 
     fn start_request(&mut self, open: OpenRequest) -> u64 {
-        let number = self.env.asking.insert(open);
+        let number = self.env.requests.insert(open);
         self.on_request_timer(number);
         number
     }
@@ -114,7 +114,7 @@ impl World {
         if sent.hops.is_empty() && open.traced {
             self.explain(&connection, &mut sent);
         }
-        let number = self.env.asking.insert(open);
+        let number = self.env.requests.insert(open);
         self.after_first_packet(number, connection, sent, self.env.kernel.now());
     }
 
@@ -140,7 +140,7 @@ impl World {
     ) -> u64 {
         let (resolver, reason) = dns::lookup_failure(&self.hosts, &self.env, from, name);
         let step = Step::new(resolver, reason);
-        let (now, number) = (self.now(), self.env.asking.next_id());
+        let (now, number) = (self.now(), self.env.requests.next_id());
         let trace = RequestTrace {
             number,
             from,
@@ -154,8 +154,8 @@ impl World {
             took: Duration::ZERO,
             criterion: Criterion::default(),
         };
-        let load_request = origin.and_then(|origin| self.env.asking.load_request(number, origin));
-        self.env.asking.record_trace(StoredTrace::new(trace, vec![vec![step]], load_request));
+        let load_request = origin.and_then(|origin| self.env.requests.load_request(number, origin));
+        self.env.requests.record_trace(StoredTrace::new(trace, vec![vec![step]], load_request));
         number
     }
 
@@ -177,10 +177,10 @@ impl World {
     /// Handles a request's timer.
     pub(super) fn on_request_timer(&mut self, number: u64) {
         let now = self.env.kernel.now();
-        if let Some(host) = self.env.asking.servers.take_timer(number, now) {
+        if let Some(host) = self.env.requests.servers.take_timer(number, now) {
             return self.on_cpu_timer(host);
         }
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let Some(open) = self.env.requests.open.get_mut(&number) else { return };
         let timed_out = open.connection.limit.is_some_and(|limit| now >= limit);
         match std::mem::replace(&mut open.stage, Stage::Opening) {
             Stage::Opening => self.send_first(number),
@@ -217,13 +217,13 @@ impl World {
     /// Sends or retransmits the first packet.
     fn send_first(&mut self, number: u64) {
         let now = self.env.kernel.now();
-        let Some(open) = self.env.asking.open.get(&number) else { return };
+        let Some(open) = self.env.requests.open.get(&number) else { return };
         let (connection, traced) = (open.connection.clone(), open.traced);
         let rng = self.request_rng(&connection);
         let mut sent = self.send(&connection, rng, connection.tries.len() as u64, traced);
         if !traced && !matches!(sent.outcome, PacketOutcome::Taken { .. }) {
             self.explain(&connection, &mut sent);
-            self.env.asking.open.entry(number).and_modify(|open| open.traced = true);
+            self.env.requests.open.entry(number).and_modify(|open| open.traced = true);
         }
         self.after_first_packet(number, connection, sent, now);
     }
@@ -237,22 +237,22 @@ impl World {
             connection.record_attempt(now, hops);
         }
         if packet_outcome == PacketOutcome::NoRoute && !connection.has_asked() {
-            connection.joins_question(self.env.asking.arp_lookup_start(connection.from, connection.to.0, now));
+            connection.joins_question(self.env.requests.arp_lookup_start(connection.from, connection.to.0, now));
         }
         let next = connection.looked(packet_outcome, now);
         let limit = connection.connect_by;
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let Some(open) = self.env.requests.open.get_mut(&number) else { return };
         open.connection = connection;
         open.lossy_links = sent.lossy_links;
         match next {
             ConnectStep::Look(at) => {
-                self.env.kernel.schedule(at, Event::Asking(number));
+                self.env.kernel.schedule(at, Event::RequestTimer(number));
             }
             ConnectStep::Taken { by: server, seen: source } => match limit {
                 // The client times out during the handshake.
                 Some(limit) if limit <= now + handshake_rtt => {
                     open.stage = Stage::Done(Outcome::TimedOut);
-                    self.env.kernel.schedule(limit, Event::Asking(number));
+                    self.env.kernel.schedule(limit, Event::RequestTimer(number));
                 }
                 _ => {
                     let return_time = request_rtt / 2;
@@ -266,7 +266,7 @@ impl World {
                 let needs_round_trip = matches!(outcome, Outcome::Refused | Outcome::Reset);
                 let at = if needs_round_trip { now + handshake_rtt } else { at };
                 open.stage = Stage::Done(outcome);
-                self.env.kernel.schedule(at, Event::Asking(number));
+                self.env.kernel.schedule(at, Event::RequestTimer(number));
             }
         }
     }
@@ -279,7 +279,7 @@ impl World {
         };
         let (is_proxy, calls_others) = (container.proxy().is_some(), container.behaviour.asks().next().is_some());
         let queues = container.contents.server.cpu.queues();
-        let port = self.env.asking.open.get(&number).map_or(0, |open| open.connection.accepted_port);
+        let port = self.env.requests.open.get(&number).map_or(0, |open| open.connection.accepted_port);
         if container.has_unknown_ports() && !container.listens(port.into()) {
             let image = familiar(without_digest(&container.image));
             let assumption = t!(proxy_port_assumed, image, port = port.to_string());
@@ -291,18 +291,18 @@ impl World {
         if !is_proxy && (!calls_others || self.depth(number) >= MAX_CALL_DEPTH) {
             return self.build_response(number, server, source, return_time, &[]);
         }
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let Some(open) = self.env.requests.open.get_mut(&number) else { return };
         open.stage =
             Stage::Working { endpoint: server, source, return_latency: return_time, responses: Vec::new(), calls: 0 };
         if let Some(limit) = open.connection.limit {
-            self.env.kernel.schedule(limit, Event::Asking(number));
+            self.env.kernel.schedule(limit, Event::RequestTimer(number));
         }
         if is_proxy { self.proxy_request(number, server, source) } else { self.call_next_dependency(number) }
     }
 
     /// The nesting depth of a request.
     fn depth(&self, number: u64) -> u32 {
-        match self.env.asking.open.get(&number).map(|open| open.origin) {
+        match self.env.requests.open.get(&number).map(|open| open.origin) {
             Some(RequestOrigin::Program(_, depth)) => depth,
             _ => 0,
         }
@@ -310,7 +310,7 @@ impl World {
 
     /// Calls the server's next dependency, or responds if there is none left.
     fn call_next_dependency(&mut self, number: u64) {
-        let Some(open) = self.env.asking.open.get(&number) else { return };
+        let Some(open) = self.env.requests.open.get(&number) else { return };
         let Stage::Working { endpoint: server, source, return_latency: return_time, responses: results, .. } =
             &open.stage
         else {
@@ -328,7 +328,7 @@ impl World {
         let Some(url) = container.behaviour.asks().nth(results.len()).cloned() else {
             return self.build_response(number, server, source, return_time, &results);
         };
-        if self.env.asking.count_call(number) > MAX_CALLS_PER_REQUEST {
+        if self.env.requests.count_call(number) > MAX_CALLS_PER_REQUEST {
             self.env.exceed_limit(t!(traffic_call_limit, limit = MAX_CALLS_PER_REQUEST));
             let text = format!("more than {MAX_CALLS_PER_REQUEST} calls for one request");
             let page = Arc::new(HttpPage { status: 500, text, file: None, by: server, seen: source });
@@ -342,7 +342,7 @@ impl World {
         match dns::resolve(host, container, name, rng, &self.env) {
             Answer::Addresses(found) => {
                 // `ask` may finish the request before it returns the number.
-                let subrequest = self.env.asking.last_id + 1;
+                let subrequest = self.env.requests.last_id + 1;
                 self.record_subrequest(number, &url, subrequest);
                 let connection = Connection::new(from, (found[0], port), self.now(), None);
                 let (native, proxy_path) = (true, Some(Url::parse(&url).path));
@@ -358,7 +358,7 @@ impl World {
     }
 
     fn record_subrequest(&mut self, number: u64, url: &Arc<str>, subrequest: u64) {
-        if let Some(open) = self.env.asking.open.get_mut(&number) {
+        if let Some(open) = self.env.requests.open.get_mut(&number) {
             open.subrequests.push((url.clone(), subrequest));
         }
     }
@@ -368,7 +368,7 @@ impl World {
         if let Some(forward) = self.env.forwards.remove(&number) {
             return self.upstream_ended(number, forward, outcome);
         }
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let Some(open) = self.env.requests.open.get_mut(&number) else { return };
         let Stage::Working { endpoint: server, return_latency: return_time, responses: results, .. } = &mut open.stage
         else {
             return;
@@ -398,11 +398,11 @@ impl World {
             return self.env.wait_in_stage(number, self.now() + return_time, Stage::Done(Outcome::Reset));
         };
         let (behaviour, mut text) = (container.behaviour.clone(), default_page_text(container));
-        if !self.env.asking.open.contains_key(&number) || self.exceeds_mtu(number, server, server) {
+        if !self.env.requests.open.contains_key(&number) || self.exceeds_mtu(number, server, server) {
             return;
         }
         let Some(container) = self.running_container(server) else { return };
-        let open = &self.env.asking.open[&number];
+        let open = &self.env.requests.open[&number];
         let processing = match open.served.is_some() && container.proxy().is_none() {
             // It has already passed in the CPU model.
             true => Duration::ZERO,
@@ -428,11 +428,11 @@ impl World {
         {
             text = format!("{error}: {text}");
         }
-        let http_request = self.env.asking.open.get(&number).map(|open| open.request.clone()).unwrap_or_default();
+        let http_request = self.env.requests.open.get(&number).map(|open| open.request.clone()).unwrap_or_default();
         let mut file = None;
         let disk = &self.hosts[server.host.index()].engine.paths;
         let registry_error = Storage::of(container, disk).and_then(|registry| {
-            let headers = &self.env.asking.open.get(&number)?.request.headers;
+            let headers = &self.env.requests.open.get(&number)?.request.headers;
             registry.error(&http_request.path, headers.iter().any(|(name, _)| name == "authorization"))
         });
         if let Some((code, body)) = registry_error {
@@ -462,7 +462,7 @@ impl World {
         let (Some(container), Some(origin)) = (self.running_container(server), self.running_container(origin)) else {
             return false;
         };
-        let narrow = self.env.asking.open.get(&number).and_then(|open| open.connection.narrow);
+        let narrow = self.env.requests.open.get(&number).and_then(|open| open.connection.narrow);
         let Some(bottleneck) = narrow.filter(|_| !response_fits_mtu(&origin.behaviour, narrow)) else { return false };
         let server_name = container.task().map_or_else(|| container.name.to_string(), |task| task.name());
         let MtuBottleneck { largest, added: overhead, carries: link_mtu, ends: (a, b), .. } = bottleneck;
@@ -476,7 +476,7 @@ impl World {
             to = self.env.names[b.index()],
             mtu = link_mtu
         );
-        if let Some(open) = self.env.asking.open.get_mut(&number) {
+        if let Some(open) = self.env.requests.open.get_mut(&number) {
             open.connection.record_step(Step::new(t!(why_hop_response, task = server_name), description));
         }
         // The server retransmits until its kernel gives up.
@@ -494,14 +494,15 @@ impl World {
         return_time: Duration,
     ) {
         let (at, status, bytes) = (self.now() + processing, page.status, page.html().len());
-        if let Some(open) = self.env.asking.open.get(&number).filter(|open| !open.connection.unlisted) {
+        if let Some(open) = self.env.requests.open.get(&number).filter(|open| !open.connection.unlisted) {
             let asked = open.request.clone();
             self.log_access(server, [AccessLogEntry { at, from: source, asked, status, bytes }]);
         }
         if self.expires_before(number, at) {
             return;
         }
-        if self.env.asking.open.get(&number).is_some_and(|open| open.served.is_some() || !open.lossy_links.is_empty()) {
+        if self.env.requests.open.get(&number).is_some_and(|open| open.served.is_some() || !open.lossy_links.is_empty())
+        {
             self.transmit_response(number, server, page, processing + return_time, self.now());
         } else {
             self.env.wait_in_stage(number, at + return_time, Stage::Done(Outcome::Answered(page)));
@@ -521,21 +522,21 @@ impl World {
 
     /// Removes a request from the table and delivers its outcome.
     fn finish_request(&mut self, number: u64, outcome: Outcome) {
-        let Some(mut open) = self.env.asking.open.remove(&number) else { return };
+        let Some(mut open) = self.env.requests.open.remove(&number) else { return };
         self.env.forwards.remove(&number);
         let (started, now) = (open.connection.begun, self.now());
         let latency = now - started;
         let served = open.request.criterion.is_met_by(&outcome);
         let keeps_trace = match open.origin {
             RequestOrigin::Load(load) if !open.traced => {
-                !served && self.env.asking.loads.get_mut(&load).is_some_and(|load| load.samples_failure(now))
+                !served && self.env.requests.loads.get_mut(&load).is_some_and(|load| load.samples_failure(now))
             }
             _ => !open.connection.unlisted,
         };
         if !open.connection.unlisted {
             let is_subrequest = matches!(open.origin, RequestOrigin::Program(..));
             let mut route = Route::finished(&open.connection, &outcome, open.request.criterion);
-            route.backend = self.env.asking.first_server(open.connection.entry, &open.subrequests).or(route.backend);
+            route.backend = self.env.requests.first_server(open.connection.entry, &open.subrequests).or(route.backend);
             self.record_route(route, is_subrequest);
         }
         let OpenRequest { origin, attempt, served: service_times, connection: Connection { from, .. }, .. } = open;
@@ -543,26 +544,30 @@ impl World {
             self.unrecorded_steps(number, &open, &outcome)
                 .into_iter()
                 .for_each(|step| open.connection.record_step(step));
-            self.env.asking.remember(&open);
-            self.env.asking.record_trace(open.into_trace(number, now, Some(outcome.clone())));
+            self.env.requests.remember(&open);
+            self.env.requests.record_trace(open.into_trace(number, now, Some(outcome.clone())));
         }
         match origin {
-            RequestOrigin::Client(client) => {
-                self.env.told.push(ClientEvent::Heard { client, request: number, outcome, took: latency })
-            }
+            RequestOrigin::Client(client) => self.env.client_events.push(ClientEvent::RequestEnded {
+                client,
+                request: number,
+                outcome,
+                took: latency,
+            }),
             RequestOrigin::Inside(host, exec) => {
-                self.host_mut(host).0.engine.told(exec, [JournalEntry::Page(outcome, latency, number)]);
+                self.host_mut(host).0.engine.deliver_responses(exec, [JournalEntry::Page(outcome, latency, number)]);
                 self.step_exec(host, exec);
             }
             RequestOrigin::Program(parent, _) => match from {
                 // The caller's own client has given up.
-                RequestSource::Container(caller) if !self.env.asking.open.contains_key(&parent) => {
+                RequestSource::Container(caller) if !self.env.requests.open.contains_key(&parent) => {
                     self.env.release_worker(caller, parent);
                 }
                 _ => self.subrequest_ended(parent, outcome),
             },
             RequestOrigin::Load(load) => {
-                if let Some((load, times)) = self.env.asking.loads.get_mut(&load).zip(service_times.filter(|_| served))
+                if let Some((load, times)) =
+                    self.env.requests.loads.get_mut(&load).zip(service_times.filter(|_| served))
                 {
                     load.record_service_times(times);
                 }

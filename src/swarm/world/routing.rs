@@ -44,19 +44,19 @@ impl World {
                 self.retransmit_raft_call(stream.0, stream.1);
             }
             Event::Answer { client, number, answer: response } => {
-                self.env.told.push(ClientEvent::Answer { client, number, answer: response });
+                self.env.client_events.push(ClientEvent::Answer { client, number, answer: response });
             }
-            Event::ClientTimer { client, number } => self.env.told.push(ClientEvent::Timer { client, number }),
+            Event::ClientTimer { client, number } => self.env.client_events.push(ClientEvent::Timer { client, number }),
             Event::Flap(a, b, number) => {
                 self.flap(a, b, number);
                 self.gossip_connectivity_changed();
             }
-            Event::News { from, to } => self.gossip_timer(Timer::Deliver { from, to }),
-            Event::Silent { host, peer, since } => self.gossip_timer(Timer::Suspicion { host, peer, since }),
-            Event::Keys => self.gossip_connectivity_changed(),
+            Event::GossipDelivery { from, to } => self.gossip_timer(Timer::Deliver { from, to }),
+            Event::SuspicionTimeout { host, peer, since } => self.gossip_timer(Timer::Suspicion { host, peer, since }),
+            Event::KeyCheck => self.gossip_connectivity_changed(),
             Event::Gossip(event) => self.handle_gossip_event(event),
-            Event::Asking(number) => self.on_request_timer(number),
-            Event::Client(load) => self.on_load_timer(load),
+            Event::RequestTimer(number) => self.on_request_timer(number),
+            Event::LoadTimer(load) => self.on_load_timer(load),
             Event::DaemonUp(host, _) => {
                 self.on_host(host, |host, env| host.handle(event, env));
                 self.gossip_connectivity_changed();
@@ -97,7 +97,7 @@ impl World {
         let after = host.manager.as_ref().map(Manager::outlook);
         env.changes.raft += 1;
         if [before, after].into_iter().flatten().any(|summary| summary.leads) {
-            env.changes.belief += 1;
+            env.changes.reported += 1;
         }
         if let Some(manager) = &host.manager {
             env.check_reached(id, host.boot, manager);

@@ -69,7 +69,7 @@ impl Lab {
         let Some((earlier, now)) = earlier.zip(self.lesson.as_ref()) else { return };
         let (step, phase) = earlier.presenter.position();
         let is_challenge = earlier.presenter.guide.flow.step().is_some_and(|step| step.challenge);
-        if is_challenge && phase == Phase::Works && now.presenter.position() == (step, Phase::Done) {
+        if is_challenge && phase == Phase::Task && now.presenter.position() == (step, Phase::Done) {
             self.set_departure(None);
         }
     }

@@ -237,7 +237,7 @@ impl Lab {
 
     /// Names a line that the lesson has taken, if it is a command that was refused because a question is open.
     pub(super) fn report_early_command(&mut self, line: &str) {
-        let is_asking = self.lesson().is_some_and(|presenter| matches!(presenter.position().1, Phase::Asks(_)));
+        let is_asking = self.lesson().is_some_and(|presenter| matches!(presenter.position().1, Phase::Prediction(_)));
         // The lesson's own commands and the answers are single words.
         if is_asking && (line.trim().contains(' ') || is_known_line(line)) {
             self.print_notice(&not_run(line));

@@ -109,7 +109,8 @@ impl Lab {
                 self.interrupt();
             }
             self.clock.run_for_command = true;
-        } else if matches!(lesson.presenter.guide.flow.phase(), Phase::Asks(_)) && !lesson.presenter.is_blocked() {
+        } else if matches!(lesson.presenter.guide.flow.phase(), Phase::Prediction(_)) && !lesson.presenter.is_blocked()
+        {
             self.lesson.iter_mut().for_each(|lesson| lesson.pass_question(&mut self.timeline));
             self.refresh();
         } else {

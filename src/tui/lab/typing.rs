@@ -191,7 +191,7 @@ impl Lab {
                     return TerminalAction::Quit;
                 }
             }
-            Ok(EnterOutcome::Told(output)) => {
+            Ok(EnterOutcome::Output(output)) => {
                 // The command may have moved to another time or branch.
                 self.reload_timeline();
                 self.console.reprint_unrecorded();
@@ -205,7 +205,7 @@ impl Lab {
                 self.run_in_past(*session, terminal, text);
             }
             // A mistyped command is not worth a branch.
-            Ok(EnterOutcome::Asks) => match self.timeline.session().suggestion(text) {
+            Ok(EnterOutcome::NeedsFork) => match self.timeline.session().suggestion(text) {
                 Some(suggestion) => {
                     self.console.print_unrecorded(&echo);
                     self.print_notice(&suggestion);
@@ -240,7 +240,7 @@ impl Lab {
     /// Runs a read-only line in a copy of the past.
     fn run_in_past(&mut self, mut session: Session, terminal: TerminalId, text: &str) {
         let until = session.world().now() + PAST_COMMAND_TIMEOUT;
-        while session.run_terminal(terminal, until) == Stop::Wants {
+        while session.run_terminal(terminal, until) == Stop::NeedsFile {
             self.timeline_mut().keep_saves(&mut session);
             session.refuse_file_requests(&self.labels.render(&t!(ui_no_input_in_past)));
         }

@@ -228,15 +228,15 @@ impl LessonPane {
             _ if timeline.is_past() => vec![Hint::new("seek now", t!(ui_key_now))],
             _ if self.presenter.is_blocked() => vec![Hint::new("again", t!(footer_revert))],
             Phase::Intro | Phase::Ready | Phase::Done => vec![Hint::new("Enter", t!(footer_continue))],
-            Phase::Asks(_) => vec![Hint::new("Enter", t!(footer_answer))],
-            Phase::Works if self.presenter.needs_restart(timeline) => vec![Hint::new("again", t!(screen_help_again))],
+            Phase::Prediction(_) => vec![Hint::new("Enter", t!(footer_answer))],
+            Phase::Task if self.presenter.needs_restart(timeline) => vec![Hint::new("again", t!(screen_help_again))],
             // The student is meant to recall the commands, so Tab is not advertised.
-            Phase::Works if self.presenter.is_faded() && self.presenter.offer(timeline).is_some() => {
+            Phase::Task if self.presenter.is_faded() && self.presenter.offer(timeline).is_some() => {
                 vec![Hint::new("solution", t!(footer_commands))]
             }
-            Phase::Works if self.presenter.offer(timeline).is_some() => vec![Hint::new("Tab", t!(screen_help_tab))],
-            Phase::Works if self.is_waiting(timeline) => Vec::new(),
-            Phase::Works => vec![Hint::new("hint", t!(screen_help_hint)), Hint::new("Enter", t!(footer_wait))],
+            Phase::Task if self.presenter.offer(timeline).is_some() => vec![Hint::new("Tab", t!(screen_help_tab))],
+            Phase::Task if self.is_waiting(timeline) => Vec::new(),
+            Phase::Task => vec![Hint::new("hint", t!(screen_help_hint)), Hint::new("Enter", t!(footer_wait))],
             Phase::Broken => vec![Hint::new("again", t!(screen_help_again))],
             Phase::Over => vec![Hint::new("Ctrl-D", t!(screen_help_quit))],
         }

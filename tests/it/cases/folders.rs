@@ -41,7 +41,7 @@ fn dummies(path: &Path) -> BTreeSet<String> {
     }
     let mut text = std::fs::read_to_string(path).unwrap();
     for entry in Recording::parse(&text).map(|recording| recording.inputs).unwrap_or_default().iter() {
-        if let Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. } = &entry.input {
+        if let Input::Put { content, .. } | Input::LocalFile { content: Ok(content), .. } = &entry.input {
             text += &String::from_utf8_lossy(content);
         }
     }

@@ -173,7 +173,7 @@ fn recordings() {
                 Recorded::Typed { terminal, text } => _ = session.type_lines(*terminal, text),
                 Recorded::Interrupt { terminal } => session.interrupt(*terminal),
                 Recorded::Put { path, content } => session.put_file(path, content),
-                Recorded::HandIn { terminal, content } => session.supply_input(*terminal, content.clone()),
+                Recorded::LocalFile { terminal, content } => session.supply_input(*terminal, content.clone()),
             }
         }
         advance(&mut session, recording.end.at);

@@ -74,7 +74,7 @@ impl Student {
     /// Types a line and returns the response.
     fn say(&mut self, line: &str) -> String {
         let Self { timeline, presenter, .. } = self;
-        if let InputResult::Told(response) = presenter.handle_line(timeline, line) {
+        if let InputResult::Output(response) = presenter.handle_line(timeline, line) {
             return response;
         }
         let terminal = presenter.guide.learner;
@@ -83,12 +83,12 @@ impl Student {
                 presenter.guide.run_terminal(timeline, terminal, timeline.now() + Duration::from_hours(2));
                 timeline.take_output(terminal).into_iter().map(|chunk| chunk.text).collect()
             }
-            Ok(EnterOutcome::Told(text)) => text,
+            Ok(EnterOutcome::Output(text)) => text,
             Ok(EnterOutcome::Aside { mut session, terminal }) => {
                 session.run_terminal(terminal, session.world().now() + Duration::from_minutes(1));
                 session.take_output(terminal).into_iter().map(|chunk| chunk.text).collect()
             }
-            Ok(EnterOutcome::Asks) => {
+            Ok(EnterOutcome::NeedsFork) => {
                 timeline.fork_at(terminal);
                 self.say(line)
             }

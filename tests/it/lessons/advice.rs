@@ -33,14 +33,14 @@ fn follow_the_screen(student: &mut Student, mut screen: String) {
         let phase = student.phase();
         let lines = match phase {
             Phase::Over => return,
-            Phase::Asks(_) => vec!["a".to_owned(), "2".to_owned()],
+            Phase::Prediction(_) => vec!["a".to_owned(), "2".to_owned()],
             Phase::Done if screen.contains("no longer works") => vec!["again".to_owned()],
-            Phase::Works | Phase::Broken => advised_lines(&student.enter("solution")),
+            Phase::Task | Phase::Broken => advised_lines(&student.enter("solution")),
             Phase::Intro | Phase::Ready | Phase::Done => vec![String::new()],
         };
         for line in lines {
             screen = student.enter(&line);
-            if phase == Phase::Works && student.phase() == Phase::Done {
+            if phase == Phase::Task && student.phase() == Phase::Done {
                 break;
             }
         }
@@ -114,7 +114,7 @@ fn waiting_is_called_useless_only_where_the_solution_works_without_it() {
             student.begin_step();
             let mut hasty = student.clone();
             for (index, line) in step.solution.iter().enumerate() {
-                if hasty.phase() != Phase::Works {
+                if hasty.phase() != Phase::Task {
                     break;
                 }
                 if line.source().starts_with("wait ") && hasty.enter("goal").contains("Waiting does not help") {

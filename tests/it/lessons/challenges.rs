@@ -69,7 +69,7 @@ fn the_plain_solution_can_be_pasted_and_manual_changes_do_not_repair_a_file() {
     ] {
         enter(&mut timeline, &mut presenter, line);
     }
-    assert_eq!(presenter.guide.flow.phase(), Phase::Works, "app cannot reach db yet");
+    assert_eq!(presenter.guide.flow.phase(), Phase::Task, "app cannot reach db yet");
     enter(&mut timeline, &mut presenter, "docker service update -d --network-add wiki_back wiki_app");
     assert_eq!(presenter.guide.flow.phase(), Phase::Broken);
 }

@@ -91,7 +91,7 @@ fn after_resuming_again_restarts_the_step_and_not_the_last_undo() {
     let Attempt { mut timeline, mut guide, .. } =
         Attempt::reopen(&timeline.recording(), entry, &sources, Default::default()).unwrap();
     guide.reset(&mut timeline).unwrap();
-    assert_eq!(guide.flow.phase(), Phase::Works, "the fault stays in effect");
+    assert_eq!(guide.flow.phase(), Phase::Task, "the fault stays in effect");
     let grade = graded(&course, &timeline);
     assert_eq!(grade["state"], "open", "{grade}");
     assert_eq!(grade["steps"][1]["abandoned"].as_array().unwrap().len(), 2);

@@ -54,7 +54,7 @@ fn a_feature_that_swarm_lacks_solves_nothing() {
     for line in case("not-swarm-6.txt").lines().chain(bypass.lines()) {
         student.types(line);
     }
-    assert_eq!(student.phase(), Phase::Works);
+    assert_eq!(student.phase(), Phase::Task);
     student.solves();
 }
 

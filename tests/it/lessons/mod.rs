@@ -90,7 +90,7 @@ fn open_lesson(course: &Course, language: Locale, seed: Option<u64>) -> (Timelin
 
 /// Enters a line in plain mode and returns the lesson's response.
 fn enter(timeline: &mut Timeline, presenter: &mut LessonPresenter, line: &str) -> String {
-    if let InputResult::Told(output) = presenter.handle_line(timeline, line) {
+    if let InputResult::Output(output) = presenter.handle_line(timeline, line) {
         return output;
     }
     let learner = presenter.guide.learner;
@@ -165,7 +165,7 @@ fn again_and_undo_restart_a_step() {
     for line in &FIRST_STEPS[..8] {
         enter(&mut timeline, &mut presenter, line);
     }
-    assert_eq!((presenter.guide.flow.step_index(), presenter.guide.flow.phase()), (Some(1), Phase::Works));
+    assert_eq!((presenter.guide.flow.step_index(), presenter.guide.flow.phase()), (Some(1), Phase::Task));
     enter(&mut timeline, &mut presenter, "hint");
     enter(&mut timeline, &mut presenter, "docker service rm web");
     enter(&mut timeline, &mut presenter, "wait 5m; docker service ls");
@@ -200,7 +200,7 @@ fn solve(lesson: &Arc<Lesson>, seed: Option<u64>, steps: usize, assisted: bool) 
     let (mut timeline, mut guide) = Guide::open(lesson, seed, None).expect("the lesson opens");
     for step in lesson.steps.iter().take(steps) {
         guide.next(&mut timeline);
-        while let Phase::Asks(_) = guide.flow.phase() {
+        while let Phase::Prediction(_) = guide.flow.phase() {
             guide.answer(&mut timeline, 1, 3);
         }
         guide.release(&mut timeline);

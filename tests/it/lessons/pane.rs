@@ -85,8 +85,8 @@ impl Window {
         let flow = &presenter.guide.flow;
         let state = presenter.clone().render_step(timeline);
         let text = match (flow.phase(), flow.step()) {
-            (Phase::Works, Some(step)) => presenter.guide.text(timeline, &presenter.words().steps[&step.id].text),
-            (Phase::Asks(index), Some(step)) if state.contains("  a  ") => {
+            (Phase::Task, Some(step)) => presenter.guide.text(timeline, &presenter.words().steps[&step.id].text),
+            (Phase::Prediction(index), Some(step)) if state.contains("  a  ") => {
                 presenter.words().predictions[&step.predictions[index].id].ask.clone()
             }
             _ => state,
@@ -159,13 +159,13 @@ fn stumble_through(mut window: Window, random: &mut impl Rng) {
         let mut copy = Window::new(window.lab.timeline().clone(), window.presenter().clone(), window.size);
         for _ in 0..if full_run() { 8 } else { 4 } {
             let line = match copy.phase() {
-                Phase::Asks(_) if random.random_bool(0.7) => ["a", "b", "2"].choose(random),
+                Phase::Prediction(_) if random.random_bool(0.7) => ["a", "b", "2"].choose(random),
                 Phase::Ready if random.random_bool(0.7) => Some(&"next"),
                 _ => DISTRACTIONS.choose(random),
             };
             enter(&mut copy, line.unwrap());
         }
-        while let Phase::Asks(_) = window.phase() {
+        while let Phase::Prediction(_) = window.phase() {
             enter(&mut window, ["a", "b"].choose(random).unwrap());
             enter(&mut window, "2");
         }
@@ -188,14 +188,14 @@ fn complete_step(timeline: &mut Timeline, guide: &mut Guide) {
     let step = guide.flow.step().unwrap().clone();
     for lines in [&step.solution[..], &step.solution[step.solution.len().saturating_sub(1)..]] {
         for line in lines {
-            if guide.flow.phase() == Phase::Works {
+            if guide.flow.phase() == Phase::Task {
                 let text = guide.text(timeline, line);
                 guide.enter(timeline, guide.learner, &text).unwrap();
                 guide.run_terminal(timeline, guide.learner, timeline.now() + Duration::from_minutes(30));
                 guide.settle(timeline);
             }
         }
-        if guide.flow.phase() == Phase::Works {
+        if guide.flow.phase() == Phase::Task {
             guide.work(timeline, timeline.now() + step.within);
         }
     }

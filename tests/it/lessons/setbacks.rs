@@ -43,7 +43,7 @@ fn a_larger_second_swarm_is_not_taken_for_the_lessons() {
     let mut student = Student::at("02-init-join", "join");
     student.enter("on h2; docker swarm init; T=$(docker swarm join-token -q worker)");
     student.enter("on h3; docker swarm join --token $T h2:2377; wait 10s");
-    assert_eq!(student.phase(), Phase::Works);
+    assert_eq!(student.phase(), Phase::Task);
     assert_mentions(&student.enter("goal"), &["on h2, h3"]);
     student.enter("docker swarm leave --force; on h2; docker swarm leave --force; on h1");
     student.solve();
@@ -58,7 +58,7 @@ fn the_first_swarm_on_the_wrong_host_and_one_between_steps_are_named() {
     assert_eq!(student.phase(), Phase::Done);
     assert_mentions(&student.enter("on h3; docker swarm leave --force; docker swarm init"), &["h3 has started"]);
     student.begin_step();
-    assert_eq!(student.phase(), Phase::Works, "leaving a stray swarm is not a loss");
+    assert_eq!(student.phase(), Phase::Task, "leaving a stray swarm is not a loss");
 }
 
 #[test]
@@ -222,7 +222,7 @@ fn lesson_5_requires_the_memory_that_the_service_needs() {
         let mut student = start.clone();
         student.enter(&format!("docker service update --detach --reserve-memory {flags} big"));
         student.enter("wait 2m");
-        assert_eq!(student.phase(), Phase::Works, "{flags}");
+        assert_eq!(student.phase(), Phase::Task, "{flags}");
         assert_mentions(&student.enter("goal"), &["3 GB"]);
         student.solve();
     }

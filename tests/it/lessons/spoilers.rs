@@ -49,7 +49,7 @@ fn a_named_line_is_one_without_which_the_solution_works() {
         let mut before = student.clone();
         let screen = student.enter("heal all") + &student.enter("echo b > note");
         assert!(!screen.contains("`echo"), "{folder}, {step}: {screen}");
-        if student.phase() == Phase::Works && screen.contains("After `heal all`") {
+        if student.phase() == Phase::Task && screen.contains("After `heal all`") {
             named += 1;
             before.solve();
             assert_mentions(&student.enter("solution"), &["`again`"]);

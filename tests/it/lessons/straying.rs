@@ -44,7 +44,7 @@ impl Student {
     /// Enters the next step, gives the expected answers and triggers the fault. Returns what the lesson then shows.
     pub fn begin_step(&mut self) -> String {
         self.presenter.guide.next(&mut self.timeline);
-        while let Phase::Asks(index) = self.phase() {
+        while let Phase::Prediction(index) = self.phase() {
             let options = &self.presenter.guide.flow.step().unwrap().predictions[index].options;
             let expected = options.iter().position(|option| option.misconception.is_none()).unwrap();
             self.presenter.guide.answer(&mut self.timeline, expected, 3);
@@ -60,7 +60,7 @@ impl Student {
             self.enter(&self.presenter.guide.text(&self.timeline, line));
         }
         let until = self.timeline.now() + step.within;
-        if self.phase() == Phase::Works {
+        if self.phase() == Phase::Task {
             self.presenter.guide.work(&mut self.timeline, until);
         }
         assert_eq!(self.phase(), Phase::Done, "{}", self.enter("goal"));
@@ -182,7 +182,7 @@ fn feedback_explains_the_approach_that_was_taken() {
 fn a_step_does_not_complete_while_docker_run_is_attached() {
     let mut student = Student::at("01-orchestration", "run");
     student.start("docker run --name web --publish 8010:80 nginx:1.25");
-    assert_eq!(student.phase(), Phase::Works);
+    assert_eq!(student.phase(), Phase::Task);
     assert_mentions(&student.presenter.goal(&student.timeline), &["Ctrl-C"]);
 
     // Earlier releases completed the step here, and their recordings continue with the next one.
@@ -301,7 +301,7 @@ fn a_loss_in_the_line_that_completes_a_step_restarts_that_step() {
     student.begin_step();
     assert_eq!(student.phase(), Phase::Broken);
     student.enter("again");
-    assert_eq!((student.step_id(), student.phase()), ("look", Phase::Works));
+    assert_eq!((student.step_id(), student.phase()), ("look", Phase::Task));
 }
 
 #[test]
@@ -324,7 +324,7 @@ fn back_leads_out_of_an_earlier_mistake_and_only_the_hint_counts() {
     student.enter("hint");
     assert_mentions(&student.enter("solution"), &["`back`"]);
     student.enter("back");
-    assert_eq!((student.step_id(), student.phase()), ("run", Phase::Works));
+    assert_eq!((student.step_id(), student.phase()), ("run", Phase::Task));
     student.solve();
     student.begin_step();
     student.solve();

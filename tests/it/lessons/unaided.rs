@@ -27,7 +27,7 @@ impl Student {
 
     fn screen_after(&mut self, line: &str) -> String {
         let Self { timeline, presenter } = self;
-        if let InputResult::Told(output) = presenter.handle_line(timeline, line) {
+        if let InputResult::Output(output) = presenter.handle_line(timeline, line) {
             return output;
         }
         let learner = presenter.guide.learner;
@@ -44,9 +44,9 @@ impl Student {
 
     /// Answers "a" and presses Enter, until a step is in progress or the lesson is over.
     pub fn goes_on(&mut self) {
-        while !matches!(self.phase(), Phase::Works | Phase::Over) {
+        while !matches!(self.phase(), Phase::Task | Phase::Over) {
             assert_ne!(self.phase(), Phase::Broken);
-            if let Phase::Asks(_) = self.phase() {
+            if let Phase::Prediction(_) = self.phase() {
                 self.types("a");
             }
             self.types("");
@@ -85,7 +85,7 @@ impl Student {
             .chain(quoted)
             .filter(|text| ["docker ", "boot ", "on ", "wait "].iter().any(|start| text.starts_with(start)));
         for command in commands.chain(["wait 2m"]) {
-            if self.phase() == Phase::Works {
+            if self.phase() == Phase::Task {
                 self.types(command);
             }
         }

@@ -15,7 +15,7 @@ fn web() -> Lab {
 }
 
 fn running(lab: &Lab) -> usize {
-    lab.session().world().env.asking.loads.len()
+    lab.session().world().env.requests.loads.len()
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn servers_log_its_requests_while_it_runs() {
 fn its_lists_stay_short_while_its_totals_stay_exact() {
     let mut lab = serving("listen=80 exits=1 after=3s", "--detach");
     run(&mut lab, "load m1 rate=1/s &\nwait 20m");
-    let load = lab.session().world().env.asking.loads().last().unwrap();
+    let load = lab.session().world().env.requests.loads().last().unwrap();
     assert!(load.gaps().len() <= 21 && load.by().count() <= 30, "{} {}", load.gaps().len(), load.by().count());
     assert!(totals(&lab).outages.len() > 100);
     assert_eq!((load.failed(), load.served() + load.failed()), (totals(&lab).failed, totals(&lab).total));
@@ -115,7 +115,7 @@ fn a_student_cannot_stop_the_traffic_of_a_lesson() {
     }
     for line in ["load stop", "load stop 1"] {
         session.type_lines(student, line).unwrap();
-        assert_eq!((session.terminal(student).status, session.world().env.asking.loads.len()), (1, 1));
+        assert_eq!((session.terminal(student).status, session.world().env.requests.loads.len()), (1, 1));
     }
 }
 

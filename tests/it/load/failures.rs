@@ -6,7 +6,7 @@ use swarmlab::Lab;
 const CONTAINER: &str = "$(docker ps -q)";
 
 fn failure_kinds(lab: &Lab) -> Vec<&'static str> {
-    let loads = lab.session().world().env.asking.loads();
+    let loads = lab.session().world().env.requests.loads();
     loads.flat_map(|load| load.gaps()).flat_map(|outage| outage.kinds.keys().copied()).collect()
 }
 
@@ -154,7 +154,7 @@ fn every_request_ends_and_frees_its_worker_whatever_fails() {
         let mut lab = start.clone();
         lab.spawn("load m1 rate=50/s for=2s arrivals=poisson timeout=500ms retries=1").unwrap();
         run(&mut lab, &format!("wait 1s\n{fault}\nwait 3m"));
-        assert!(lab.session().world().env.asking.loads.is_empty(), "{fault}");
+        assert!(lab.session().world().env.requests.loads.is_empty(), "{fault}");
         lab.check("['db', 'web', 'proxy'].all(name, usage(name).in_progress + usage(name).queued == 0)").expect(&fault);
         let failed = totals(&lab).failed;
         assert_eq!(load(&mut lab, "m1 rate=5/s for=1s").failed, failed, "{fault}");

@@ -14,8 +14,8 @@ docker service create -q --name proxy --network net --constraint node.role==mana
 /// The number of traces of a request and its subrequests, each of which must have its hops.
 fn count_traces(world: &World, number: u64) -> usize {
     let trace =
-        world.env.asking.request_trace(Some(number), world.now()).unwrap_or_else(|| panic!("no trace of {number}"));
-    assert!(!world.env.asking.paths(number)[0][0].description.to_string().is_empty());
+        world.env.requests.request_trace(Some(number), world.now()).unwrap_or_else(|| panic!("no trace of {number}"));
+    assert!(!world.env.requests.paths(number)[0][0].description.to_string().is_empty());
     1 + trace.parts.iter().map(|(_, part)| count_traces(world, *part)).sum::<usize>()
 }
 
@@ -39,15 +39,15 @@ fn a_named_failure_outlasts_later_requests() {
         run(&mut lab, SETUP);
         lab.spawn(fault).unwrap();
         load(&mut lab, &format!("{target} rate=5/s for=25s"));
-        let named = lab.session().world().env.asking.loads().next().unwrap().last_failed().expect(fault);
+        let named = lab.session().world().env.requests.loads().next().unwrap().last_failed().expect(fault);
         load(&mut lab, "http://m1/ rate=60/s for=1s");
         let world = lab.session().world();
         assert!(
             world
                 .env
-                .asking
+                .requests
                 .recent_traces()
-                .all(|trace| trace.number != named && !world.env.asking.paths(trace.number)[0].is_empty())
+                .all(|trace| trace.number != named && !world.env.requests.paths(trace.number)[0].is_empty())
         );
         assert_eq!(count_traces(world, named), traces, "{fault}");
         run(&mut lab, &format!("why request {named}"));

@@ -75,12 +75,12 @@ fn run_until(world: &mut World, until: Time) {
 
 fn start_probe(world: &mut World, number: usize, every: i64, count: u64) {
     let (from, to) = probes(world)[number];
-    let parameters = LoadParameters { from, to, every: millis(every), count, patience: millis(2_400) };
+    let parameters = LoadParameters { from, to, every: millis(every), count, timeout: millis(2_400) };
     world.load(parameters, ClientId(1_000 + u32::try_from(number).expect("four probes")));
 }
 
 fn loads(world: &World) -> Vec<Load> {
-    world.env.asking.loads.values().cloned().collect()
+    world.env.requests.loads.values().cloned().collect()
 }
 
 /// Summarises failures relative to the fault, for example `59/90 timeout +0.0..+29.0`.

@@ -325,7 +325,7 @@ fn an_idle_connection_expires_after_15_minutes() {
         let next_outcome = |world: &mut swarmlab::internals::swarm::world::World| loop {
             let next = world.now() + seconds(2_000);
             world.run_until(next);
-            if let Some(ClientEvent::Heard { outcome, .. }) = world.take_client_events().pop() {
+            if let Some(ClientEvent::RequestEnded { outcome, .. }) = world.take_client_events().pop() {
                 break outcome;
             }
         };

@@ -178,7 +178,7 @@ impl ReplayCluster {
         loop {
             let until = Time::ZERO + Duration::from_millis(command.deadline.max(self.now()).min(end));
             match self.session.run_terminal(command.terminal, until) {
-                Stop::Wants => self.session.refuse_file_requests("no input"),
+                Stop::NeedsFile => self.session.refuse_file_requests("no input"),
                 Stop::Reached if self.now() >= command.deadline => self.session.interrupt(command.terminal),
                 Stop::Reached => return None,
                 _ => break,

@@ -18,7 +18,7 @@ fn lab(language: &str) -> Timeline {
 fn enter(timeline: &mut Timeline, line: &str) -> String {
     let until = timeline.now() + Duration::from_minutes(1);
     let chunks = match timeline.enter(TERMINAL, line).unwrap() {
-        EnterOutcome::Told(text) => return text,
+        EnterOutcome::Output(text) => return text,
         EnterOutcome::Aside { mut session, terminal } => {
             session.run_terminal(terminal, until);
             session.take_output(terminal)

@@ -33,7 +33,7 @@ fn typed(recording: &Recording) -> Vec<&str> {
 /// What commands have read from the terminal.
 fn answers(recording: &Recording) -> Vec<&[u8]> {
     let lines = recording.inputs.iter().filter_map(|entry| match &entry.input {
-        Input::HandIn { content, .. } => content.as_deref().ok(),
+        Input::LocalFile { content, .. } => content.as_deref().ok(),
         _ => None,
     });
     lines.collect()

@@ -504,11 +504,11 @@ fn enter(lab: &mut Timeline, terminal: TerminalId, line: &str) -> LineResult {
     let ended = |status: i32, printed: String| LineResult { status, printed, interrupted: false, exited: false };
     match lab.enter(terminal, line) {
         Ok(EnterOutcome::Begun) => {}
-        Ok(EnterOutcome::Told(text)) => {
+        Ok(EnterOutcome::Output(text)) => {
             lab.take_output(terminal);
             return ended(0, text);
         }
-        Ok(EnterOutcome::Asks) => return ended(1, "this is the past".into()),
+        Ok(EnterOutcome::NeedsFork) => return ended(1, "this is the past".into()),
         Ok(EnterOutcome::Aside { mut session, terminal }) => {
             let until = session.world().now() + Duration::from_minutes(1);
             session.run_terminal(terminal, until);
@@ -532,7 +532,7 @@ fn enter(lab: &mut Timeline, terminal: TerminalId, line: &str) -> LineResult {
         match stop {
             Stop::Idle => break,
             Stop::Broken(text) => panic!("{line:?} broke the world: {text}"),
-            Stop::Wants => continue,
+            Stop::NeedsFile => continue,
             Stop::Reached => {}
         }
         interrupts += 1;

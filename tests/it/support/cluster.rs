@@ -74,7 +74,7 @@ impl TestCluster {
                 Stop::Idle => break,
                 Stop::Reached => return None,
                 // A command that reads from the terminal gets no input.
-                Stop::Wants => self.session.refuse_file_requests("no input"),
+                Stop::NeedsFile => self.session.refuse_file_requests("no input"),
                 stop => panic!("{stop:?}"),
             }
         }
@@ -96,7 +96,7 @@ impl TestCluster {
     pub fn answer(&mut self, host: &str, line: &str) {
         let terminal = self.terminal(host);
         let until = self.session.world().now() + Duration::from_secs(60);
-        assert_eq!(self.session.run_terminal(terminal, until), Stop::Wants, "expected a prompt for input");
+        assert_eq!(self.session.run_terminal(terminal, until), Stop::NeedsFile, "expected a prompt for input");
         self.session.supply_input(terminal, Ok(format!("{line}\n").into_bytes().into()));
     }
 

@@ -25,7 +25,7 @@ fn enter_keeps_the_indentation_and_a_paste_brings_its_own() {
     lab.paste("\n    e: 2\nf: 3\n");
     press(&mut lab, "ctrl-s ctrl-x");
     let saved = lab.timeline().present().inputs().iter().find_map(|entry| match &entry.input {
-        Input::HandIn { content: Ok(content), .. } => Some(String::from_utf8_lossy(content).into_owned()),
+        Input::LocalFile { content: Ok(content), .. } => Some(String::from_utf8_lossy(content).into_owned()),
         _ => None,
     });
     assert!(saved.unwrap().ends_with("a:\n  b:\n    c: 1\n  d:\n    e: 2\nf: 3\n"));
@@ -92,7 +92,7 @@ fn a_broken_stack_file_is_repaired_deployed_and_replayed() {
     let timeline = replayed(&lab);
     assert_eq!(running(timeline.present()), Some(2));
     let saves =
-        |entry: &&swarmlab::internals::session::Entry| matches!(entry.input, Input::HandIn { content: Ok(_), .. });
+        |entry: &&swarmlab::internals::session::Entry| matches!(entry.input, Input::LocalFile { content: Ok(_), .. });
     assert_eq!(timeline.present().inputs().iter().filter(saves).count(), 2);
     // A replay by time, as after a change of the model, applies the saves too.
     let mut older = lab.timeline().recording();

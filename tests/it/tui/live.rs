@@ -127,7 +127,7 @@ fn requests_fail_during_a_broken_update_and_recover_with_the_rollback() {
     ui.press("esc T i");
     ui.watch(5);
     let session = ui.replay();
-    let (requests, running) = (session.world().requests(), session.world().env.asking.loads.len());
+    let (requests, running) = (session.world().requests(), session.world().env.requests.loads.len());
     assert!(requests.failed > 100 && requests.total > requests.failed + 100 && running == 0, "{requests:?}");
 }
 

@@ -22,7 +22,7 @@ fn the_path_ends_at_the_task_that_answered() {
         lab.enter(&format!("load http://{node}:8080/ rate=1/s &"));
         lab.pass(swarmlab::internals::engine::Duration::from_millis(500));
         let world = lab.timeline().present().world();
-        let (endpoint, _) = world.env.asking.loads.values().last().unwrap().by().next().unwrap();
+        let (endpoint, _) = world.env.requests.loads.values().last().unwrap().by().next().unwrap();
         let task = place_text(world, RequestSource::Container(endpoint)).to_string();
         let host = world.env.name(endpoint.host).clone();
         shows(&mut lab, NORMAL, &[&format!("► {task} on {host}"), &format!("►│ {node} ")]);

@@ -122,7 +122,7 @@ fn text_past_the_limit_is_not_saved_and_the_editor_stays_open() {
     for text in ["x".repeat(MAX_EDIT_BYTES + 1), "\n".repeat(30_000)] {
         assert!(send(&mut lab, json!({ "save": { "text": text, "close": true } }))["editor"]["message"].is_string());
     }
-    assert!(!lab.timeline().present().inputs().iter().any(|entry| matches!(entry.input, Input::HandIn { .. })));
+    assert!(!lab.timeline().present().inputs().iter().any(|entry| matches!(entry.input, Input::LocalFile { .. })));
 }
 
 #[test]

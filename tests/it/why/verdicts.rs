@@ -60,10 +60,12 @@ pub fn send_requests(world: &World, port: u16) -> Vec<bool> {
     let mut events = Vec::new();
     while !copy.run_until(world.now() + Duration::from_secs(1)) {
         assert!(copy.violation().is_none());
-        events.append(&mut copy.env.told);
+        events.append(&mut copy.env.client_events);
     }
     let result = |event| match event {
-        ClientEvent::Heard { outcome, .. } => Some(matches!(outcome, Outcome::Answered(page) if page.status < 500)),
+        ClientEvent::RequestEnded { outcome, .. } => {
+            Some(matches!(outcome, Outcome::Answered(page) if page.status < 500))
+        }
         _ => None,
     };
     events.into_iter().filter_map(result).collect()

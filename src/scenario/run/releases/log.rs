@@ -136,8 +136,8 @@ impl ReleaseLog {
     /// Must be called after every event, so that it sees a removed service before Swarm has removed its tasks.
     #[inline]
     pub(in crate::scenario) fn follow(&mut self, world: &World) {
-        if self.revision != world.env.changes.belief {
-            self.revision = world.env.changes.belief;
+        if self.revision != world.env.changes.reported {
+            self.revision = world.env.changes.reported;
             self.read(world);
         }
     }

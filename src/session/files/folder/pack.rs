@@ -151,7 +151,7 @@ pub(crate) fn unpack(packed: &[u8]) -> Option<Vec<Member<'_>>> {
 impl Entry {
     /// The packed folder that this input imports, if that can have withheld files.
     pub(crate) fn withholding_folder(&self) -> Option<&[u8]> {
-        let (Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. }) = &self.input else {
+        let (Input::Put { content, .. } | Input::LocalFile { content: Ok(content), .. }) = &self.input else {
             return None;
         };
         (content.starts_with(WITHHOLDING_HEADER) || has_removals(content)).then_some(&**content)
@@ -172,7 +172,7 @@ impl Entry {
 
     pub(in crate::session) fn with_content(&self, new: Arc<[u8]>) -> Self {
         let mut entry = self.clone();
-        if let Input::Put { content, .. } | Input::HandIn { content: Ok(content), .. } = &mut entry.input {
+        if let Input::Put { content, .. } | Input::LocalFile { content: Ok(content), .. } = &mut entry.input {
             *content = new;
         }
         entry

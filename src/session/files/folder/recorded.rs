@@ -49,7 +49,7 @@ impl Recording {
                     last_line.insert(*terminal, lines.len());
                     lines.push((text, Vec::new()));
                 }
-                Input::HandIn { terminal, content } => {
+                Input::LocalFile { terminal, content } => {
                     if let Some(index) = last_line.get(terminal) {
                         lines[*index].1.push(content.as_deref().ok());
                     }
@@ -157,7 +157,8 @@ pub(crate) struct Scanner {
 impl Scanner {
     /// See [`Recording::confidential_parts`].
     pub(crate) fn confidential_parts(&mut self, recording: &Recording) -> Vec<String> {
-        let imports = recording.inputs.iter().filter(|it| matches!(it.input, Input::Put { .. } | Input::HandIn { .. }));
+        let imports =
+            recording.inputs.iter().filter(|it| matches!(it.input, Input::Put { .. } | Input::LocalFile { .. }));
         if imports.clone().ne(&self.imports) {
             self.imports = imports.cloned().collect();
             let (files, private) = recording.imports();

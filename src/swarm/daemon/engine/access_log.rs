@@ -165,7 +165,7 @@ impl Engine {
         let at = entry.at;
         entries.insert(index, entry);
         if self.is_watched(id) {
-            out.alarms.push((at, EngineTimer::Writes(id)));
+            out.timers.push((at, EngineTimer::Writes(id)));
         }
     }
 }

@@ -174,7 +174,7 @@ impl Engine {
             container.configure_ports(argv, &self.paths, self.rules);
         }
         runtime.argv = (program.words.clone(), skipped);
-        (container.script, container.said) = (launch == Launch::Script, Arc::default());
+        (container.script, container.last_output) = (launch == Launch::Script, Arc::default());
         if program != *container.program {
             container.program = Arc::new(program);
         }
@@ -285,7 +285,8 @@ impl Container {
             let output = self.runtime.output_mut();
             output.settle(now);
             output.write(&[], true, now);
-            self.said = output.between(Time::MIN, now).into_iter().map(|(_, stderr, text)| (stderr, text)).collect();
+            self.last_output =
+                output.between(Time::MIN, now).into_iter().map(|(_, stderr, text)| (stderr, text)).collect();
         }
     }
 }

@@ -39,7 +39,7 @@ pub struct Container {
     /// Whether the command runs in the simulated shell. Decided at start.
     pub script: bool,
     /// The last output lines of the command after it has exited, each flagged if it went to stderr.
-    pub said: Arc<[(bool, Arc<str>)]>,
+    pub last_output: Arc<[(bool, Arc<str>)]>,
     /// The access log of the current run, oldest first.
     pub visits: Arc<VecDeque<AccessLogEntry>>,
     /// Whether it belongs to a task or is standalone.
@@ -205,7 +205,7 @@ impl Container {
             loopback_ports: Vec::new(),
             program: Arc::new(program),
             script: false,
-            said: Arc::default(),
+            last_output: Arc::default(),
             visits: Arc::default(),
             owner,
             expanded_spec: None,

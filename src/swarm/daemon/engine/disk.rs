@@ -67,12 +67,12 @@ impl Engine {
     pub(super) fn schedule_creation(&mut self, timer: EngineTimer, starts: Time, now: Time, out: &mut EngineOutbox) {
         let SlowWrites { delay, waiting } = &mut self.slow_writes;
         if *delay == Duration::ZERO || !self.rules.slow_disks_delay_containers {
-            return out.alarms.push((starts, timer));
+            return out.timers.push((starts, timer));
         }
         let ends = starts.saturating_add(*delay);
         waiting.retain(|write| write.ends > now);
         waiting.push(SlowWrite { starts, ends, timer });
-        out.alarms.push((ends, timer));
+        out.timers.push((ends, timer));
     }
 
     /// Changes the disk's delay, and returns an earlier timer for each container that it speeds up. The first timer

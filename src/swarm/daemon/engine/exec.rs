@@ -33,7 +33,7 @@ pub struct RunningExec {
     /// When it started.
     pub started: Time,
     /// Responses that have arrived since its last step.
-    pub told: Vec<JournalEntry>,
+    pub responses: Vec<JournalEntry>,
     pub(crate) role: Role,
     /// The process, or `None` while one of its steps is running.
     pub(crate) process: Option<Arc<Process>>,
@@ -63,7 +63,7 @@ impl RunningExec {
     pub(super) fn wake(&mut self, number: u32, at: Time, out: &mut EngineOutbox) {
         if at < self.next_timer {
             self.next_timer = at;
-            out.alarms.push((at, EngineTimer::Exec(number)));
+            out.timers.push((at, EngineTimer::Exec(number)));
         }
     }
 
@@ -92,7 +92,7 @@ impl Engine {
             request,
             main: role == Role::Main,
             started: at,
-            told: Vec::new(),
+            responses: Vec::new(),
             role,
             process: process.map(Arc::new),
             unread: ExecResult::default(),
@@ -162,9 +162,9 @@ impl Engine {
     }
 
     /// Delivers network responses to a command.
-    pub fn told(&mut self, number: u32, responses: impl IntoIterator<Item = JournalEntry>) {
+    pub fn deliver_responses(&mut self, number: u32, responses: impl IntoIterator<Item = JournalEntry>) {
         if let Some(exec) = self.executing.get_mut(&number) {
-            exec.told.extend(responses);
+            exec.responses.extend(responses);
         }
     }
 
@@ -225,7 +225,7 @@ impl Engine {
             self.reload_nginx(id, cx.now, out);
         }
         let Some(exec) = self.executing.get_mut(&number) else { return };
-        exec.told.clear();
+        exec.responses.clear();
         exec.wake(number, process.next_wake(), out);
         exec.process = Some(process);
         // PID 1 ignores SIGKILL from inside its container.

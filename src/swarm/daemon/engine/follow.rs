@@ -161,7 +161,7 @@ impl Engine {
         let script_line = container.runtime.output.as_ref().and_then(|output| output.next_line(cx.now));
         let Some(next) = server_line.into_iter().chain(script_line).min() else { return };
         if following.next_line_at.insert(id, next) != Some(next) {
-            out.alarms.push((next, EngineTimer::Writes(id)));
+            out.timers.push((next, EngineTimer::Writes(id)));
         }
     }
 

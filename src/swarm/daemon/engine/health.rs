@@ -193,7 +193,7 @@ impl Engine {
         let Some(container) = self.containers.get_mut(&id) else { return };
         container.health_generation += 1;
         if let Some(change) = container.health.as_ref().and_then(|health| health.next_change()) {
-            out.alarms.push((change, EngineTimer::Health(id, container.health_generation)));
+            out.timers.push((change, EngineTimer::Health(id, container.health_generation)));
         }
     }
 
@@ -212,7 +212,7 @@ impl Engine {
         let Some(health) = &mut container.health else { return };
         health.advance(cx.now);
         let status = health.status();
-        out.happened.push(ContainerEvent::Health(container.name.clone(), status == HealthStatus::Healthy));
+        out.container_events.push(ContainerEvent::Health(container.name.clone(), status == HealthStatus::Healthy));
         let action =
             if status == HealthStatus::Healthy { "health_status: healthy" } else { "health_status: unhealthy" };
         events::container(container, action, &[], self.ahead, cx, out);

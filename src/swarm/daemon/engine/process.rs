@@ -57,7 +57,7 @@ impl Engine {
         let jitter = key.below(u64::from(container.generation), (base / 5 * 2).max(1) as u64) as i64;
         let duration = Duration::from_nanos(base - base / 5 + jitter);
         let begin = container.task().map_or(cx.now, |task| self.provision.networks_ready_at(task, cx.now));
-        out.alarms.push((begin + duration, EngineTimer::Started(id, container.generation)));
+        out.timers.push((begin + duration, EngineTimer::Started(id, container.generation)));
     }
 
     pub(super) fn on_start_timer(
@@ -91,7 +91,7 @@ impl Engine {
             Owner::User(standalone) => standalone.ports.iter().map(|port| port.published).collect(),
             Owner::Task(_) => Arc::default(),
         };
-        out.happened.push(ContainerEvent::Started(container.name.clone(), ports));
+        out.container_events.push(ContainerEvent::Started(container.name.clone(), ports));
         events::container(container, "start", &[], clock_offset, cx, out);
         if let Some(task) = container.task().cloned() {
             self.provision.join(&task, cx.now);
@@ -132,7 +132,7 @@ impl Engine {
         let data_step = container.runtime.data.as_ref().and_then(|data| data.next_step);
         let first = container.scheduled_exit.map(|exit| exit.at).into_iter().chain(host_oom).chain(data_step).min();
         if let (Some(at), None) = (first, container.paused) {
-            out.alarms.push((at, EngineTimer::Ended(id, container.generation)));
+            out.timers.push((at, EngineTimer::Ended(id, container.generation)));
         }
     }
 
@@ -290,7 +290,7 @@ impl Engine {
         let unhealthy = std::mem::take(&mut container.unhealthy);
         let container_task = container.task().cloned();
         let (name, oom) = (container.name.clone(), container.oom_killed);
-        out.happened.push(ContainerEvent::Ended { name, code, oom, asked: cause });
+        out.container_events.push(ContainerEvent::Ended { name, code, oom, asked: cause });
         self.plan_host_oom(id, cx, out);
         self.notify_networks(id, SandboxEvent::Ended, out);
         self.tear_down_networking(id, cx, out);

@@ -197,7 +197,7 @@ impl Engine {
         };
         match next {
             Ok(at) => {
-                out.alarms.push((at, EngineTimer::Pulled(task.key, operation)));
+                out.timers.push((at, EngineTimer::Pulled(task.key, operation)));
                 self.registry_calls.extend(call.map(|call| (task.key, call)));
                 self.preparing.insert(task.key, (operation, task));
             }
@@ -395,7 +395,7 @@ impl Engine {
             Ok(at) => {
                 let number = self.next_number();
                 self.client_pulls.insert(number, pull);
-                out.alarms.push((at, EngineTimer::ClientPulled(number)));
+                out.timers.push((at, EngineTimer::ClientPulled(number)));
             }
             Err(failure) => out.answers.push((pull.client, pull.number, Err(to_api_error(&failure, image)))),
         }

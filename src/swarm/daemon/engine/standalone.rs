@@ -167,7 +167,7 @@ impl Engine {
         standalone.restarts += 1;
         let at = cx.now + standalone.backoff;
         standalone.again = Some(at);
-        out.alarms.push((at, EngineTimer::Again(id, generation)));
+        out.timers.push((at, EngineTimer::Again(id, generation)));
     }
 
     pub(super) fn on_restart_timer(
@@ -187,7 +187,7 @@ impl Engine {
         if !self.rules.attachments_are_tasks || self.missing_attachments(id).is_empty() {
             self.begin_start(id, cx, out);
         } else if self.reattaching.insert(id) {
-            out.alarms.push((cx.now + AttachCall::TIMEOUT, EngineTimer::Again(id, generation)));
+            out.timers.push((cx.now + AttachCall::TIMEOUT, EngineTimer::Again(id, generation)));
         } else {
             self.abandon_restart(id);
         }
@@ -253,7 +253,7 @@ impl Engine {
                 && matches!(container.state, ContainerState::Created | ContainerState::Exited { .. })
         });
         if auto_remove && cx.daemon {
-            out.alarms.push((cx.now + REMOVAL_DELAY, EngineTimer::Gone(id)));
+            out.timers.push((cx.now + REMOVAL_DELAY, EngineTimer::Gone(id)));
         }
     }
 
@@ -281,7 +281,7 @@ impl Engine {
     pub(super) fn remove_after_exit(&mut self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         match self.waiters.get(&id) {
             Some(waiters) if waiters.iter().any(|(_, _, removed)| *removed) => {
-                out.alarms.push((cx.now + REMOVAL_DELAY, EngineTimer::Gone(id)));
+                out.timers.push((cx.now + REMOVAL_DELAY, EngineTimer::Gone(id)));
             }
             _ => self.delete(id, cx, out),
         }

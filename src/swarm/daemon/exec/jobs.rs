@@ -140,7 +140,7 @@ impl<'a> Step<'a, '_> {
     }
 
     pub fn receive_responses(&mut self) {
-        for entry in &self.exec.told {
+        for entry in &self.exec.responses {
             let JournalEntry::Page(outcome, _, number) = entry else { continue };
             self.process.read_placeholder |=
                 matches!(outcome, Outcome::Answered(page) if page.file.is_none() && page.status < 400);

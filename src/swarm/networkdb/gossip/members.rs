@@ -96,7 +96,7 @@ impl<V: Clone> Gossip<V> {
         *self.member_mut(peer).expect("it was just found") = Member::alive(peer, incarnation, since);
         self.broadcast(now, MemberUpdate::Alive(peer, incarnation));
         if member.standing == MemberState::Failed {
-            out.news.push(GossipEvent::Returned(peer));
+            out.events.push(GossipEvent::Returned(peer));
         }
     }
 
@@ -116,7 +116,7 @@ impl<V: Clone> Gossip<V> {
         let index = self.rng.below(self.prober.order.len() as u64 + 1) as usize;
         self.prober.order.insert(index, peer);
         self.broadcast(now, MemberUpdate::Alive(peer, incarnation));
-        out.news.push(GossipEvent::Joined(peer));
+        out.events.push(GossipEvent::Joined(peer));
     }
 
     pub(super) fn handle_suspect(&mut self, now: Time, peer: Peer, incarnation: u32, from: Peer) {
@@ -177,7 +177,7 @@ impl<V: Clone> Gossip<V> {
             return self.mark_left(now, peer, out);
         }
         self.set_state(now, peer, MemberState::Failed);
-        out.news.push(GossipEvent::Failed(peer));
+        out.events.push(GossipEvent::Failed(peer));
         self.purge(peer, out);
         self.forget_memberships(peer);
         self.timers.tick(TimerKind::Reconnect, now);
@@ -187,7 +187,7 @@ impl<V: Clone> Gossip<V> {
     fn mark_left(&mut self, now: Time, peer: Peer, out: &mut GossipOutput<V>) {
         self.suspicions.retain(|suspicion| suspicion.suspect != peer);
         self.set_state(now, peer, MemberState::Left);
-        out.news.push(GossipEvent::Left(peer));
+        out.events.push(GossipEvent::Left(peer));
         self.purge(peer, out);
     }
 

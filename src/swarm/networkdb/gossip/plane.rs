@@ -275,7 +275,7 @@ impl<V: Clone> Plane<V> {
                 cx.schedule(at, Event::Packet { to: send.to, by: send.by, packet: send.packet });
             }
         }
-        self.heard.extend(out.news.into_iter().map(|event| (host, event)));
+        self.heard.extend(out.events.into_iter().map(|event| (host, event)));
         self.schedule_wake(cx, host);
     }
 

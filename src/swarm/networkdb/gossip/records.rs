@@ -182,7 +182,7 @@ impl<V: Clone> Gossip<V> {
             _ if was_visible => Some(GossipEvent::Vanished(id, owner, key)),
             _ => None,
         };
-        out.news.extend(event);
+        out.events.extend(event);
         // A tombstone for an unknown record may be a stale echo. Rebroadcast it only if it is recent and came from a
         // bulk sync.
         let echo = entry.value.is_none() && !was_known;
@@ -220,7 +220,7 @@ impl<V: Clone> Gossip<V> {
         let Some(joined) = self.networks.get_mut(&id).and_then(|network| network.joined.as_mut()) else { return };
         let visible =
             Arc::make_mut(&mut joined.table).take_owned(owner).into_iter().filter(|(_, entry)| entry.is_visible());
-        out.news.extend(visible.map(|(key, _)| GossipEvent::Vanished(id, owner, key)));
+        out.events.extend(visible.map(|(key, _)| GossipEvent::Vanished(id, owner, key)));
     }
 
     /// Reaps expired tombstones.

@@ -166,7 +166,7 @@ impl FakeTask {
             self.operation = Some((token, operation));
             outputs.extend(after.map(|after| Output::Timer { task, token, after }));
         }
-        for (at, timer) in out.alarms {
+        for (at, timer) in out.timers {
             if let AgentTimer::Task(task, token) = timer {
                 outputs.push(Output::Timer { task, token, after: at - now });
             }

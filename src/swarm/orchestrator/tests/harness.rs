@@ -241,7 +241,7 @@ impl World {
                 self.turns.push_back(writer);
             }
         }
-        for (at, timer) in out.alarms {
+        for (at, timer) in out.timers {
             self.schedule(at, HarnessEvent::Timer(timer));
         }
     }

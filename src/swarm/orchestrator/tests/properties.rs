@@ -368,7 +368,7 @@ fn a_spurious_write_turn_is_harmless() {
         let mut out = Outbox::default();
         world.loops.orchestrators.write(writer, &mut tx, &mut world.ids, &mut out);
         world.loops.orchestrators.written(writer, world.now, &mut out);
-        assert!(tx.is_empty() && out.turns.is_empty() && out.alarms.is_empty());
+        assert!(tx.is_empty() && out.turns.is_empty() && out.timers.is_empty());
     }
     world.until(4000);
     assert_eq!(world.proposals, before);

@@ -74,7 +74,7 @@ fn test_task_reaper_batching() {
     let template = Task::clone(world.state.tasks.values().next().expect("made"));
     let mut out = Outbox::default();
     let mut reaper = Reaper::start(&world.state, Time::ZERO, &mut out);
-    assert!(out.turns.is_empty() && out.alarms.is_empty());
+    assert!(out.turns.is_empty() && out.timers.is_empty());
     let at = |millis| Time::ZERO + Duration::from_millis(millis);
     let mut create_task = |reaper: &mut Reaper, slot: u32, now: Time, out: &mut Outbox| {
         let task = Task { key: world.state.tasks.next_key(), slot, ..template.clone() };
@@ -83,7 +83,7 @@ fn test_task_reaper_batching() {
     };
     create_task(&mut reaper, 1, at(0), &mut out);
     create_task(&mut reaper, 1, at(200), &mut out);
-    assert_eq!(out.alarms, [(at(250), LeaderTimer::Reaper)], "one timer, which a second event does not move");
+    assert_eq!(out.timers, [(at(250), LeaderTimer::Reaper)], "one timer, which a second event does not move");
     let mut out = Outbox::default();
     reaper.on_timer(&world.state, at(250), &mut out);
     assert_eq!(out.turns, [Writer::Reaper]);
@@ -99,7 +99,7 @@ fn test_task_reaper_batching() {
     for slot in 1..=1000 {
         create_task(&mut reaper, slot, at(300), &mut out);
     }
-    assert_eq!((out.turns.len(), out.alarms.len()), (0, 1));
+    assert_eq!((out.turns.len(), out.timers.len()), (0, 1));
     create_task(&mut reaper, 1001, at(300), &mut out);
     assert_eq!(out.turns, [Writer::Reaper], "at once");
     let mut tx = Transaction::new(&world.state, at(300));
@@ -120,9 +120,9 @@ fn any_task_event_starts_a_batch() {
     let at = |millis| Time::ZERO + Duration::from_millis(millis);
     let update = Event::Task { old: Some(task.clone()), new: Some(task.clone()) };
     reaper.watch(&update, &world.state, at(1000), &mut out);
-    assert!(out.alarms.is_empty(), "no alarm for nothing");
+    assert!(out.timers.is_empty(), "no alarm for nothing");
     reaper.watch(&Event::Task { old: None, new: Some(task) }, &world.state, at(1100), &mut out);
-    assert_eq!(out.alarms, [(at(1250), LeaderTimer::Reaper)]);
+    assert_eq!(out.timers, [(at(1250), LeaderTimer::Reaper)]);
 }
 
 /// Quirk 24 (control-plane.md §14).

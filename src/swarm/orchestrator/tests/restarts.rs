@@ -365,7 +365,7 @@ fn a_new_leader_computes_the_remaining_delay_from_its_wall_clock() {
     let timer_deadline = |wall: Time| {
         let mut out = Outbox::default();
         Orchestrators::start(&world.state, Time::ZERO, wall, &mut out);
-        out.alarms
+        out.timers
             .iter()
             .find(|(_, timer_deadline)| matches!(timer_deadline, LeaderTimer::RestartDelay(_)))
             .map(|(at, _)| *at)

@@ -20,8 +20,8 @@ fn a_tick_waits_for_50_ms_without_commits() {
     for _ in 0..5 {
         lab.now = last + Duration::from_millis(30);
         // A timer that fires early has no effect.
-        while lab.out.alarms.first().is_some_and(|&(at, _)| at <= lab.now) {
-            lab.out.alarms.clear();
+        while lab.out.timers.first().is_some_and(|&(at, _)| at <= lab.now) {
+            lab.out.timers.clear();
             lab.scheduler.on_timer(&lab.state, lab.now, &mut lab.out);
         }
         last = lab.now;
@@ -43,8 +43,8 @@ fn a_tick_is_delayed_by_at_most_a_second() {
     let start = lab.now;
     for i in 1.. {
         lab.now = start + Duration::from_millis(40 * i);
-        if lab.out.alarms.first().is_some_and(|&(at, _)| at <= lab.now) {
-            lab.out.alarms.clear();
+        if lab.out.timers.first().is_some_and(|&(at, _)| at <= lab.now) {
+            lab.out.timers.clear();
             lab.scheduler.on_timer(&lab.state, lab.now, &mut lab.out);
         }
         lab.add(service, 1);

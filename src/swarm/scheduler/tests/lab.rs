@@ -77,9 +77,9 @@ impl SchedulerFixture {
             self.apply(changes);
             return true;
         }
-        let Some(next) = self.out.alarms.iter().map(|&(at, _)| at).min() else { return false };
-        assert_eq!(self.out.alarms.len(), 1, "one alarm at a time");
-        assert_eq!(self.out.alarms.pop(), Some((next, LeaderTimer::Scheduler)));
+        let Some(next) = self.out.timers.iter().map(|&(at, _)| at).min() else { return false };
+        assert_eq!(self.out.timers.len(), 1, "one alarm at a time");
+        assert_eq!(self.out.timers.pop(), Some((next, LeaderTimer::Scheduler)));
         self.now = self.now.max(next);
         self.scheduler.on_timer(&self.state, self.now, &mut self.out);
         true

@@ -132,10 +132,10 @@ impl Host {
         }
         if let Some((number, skip_self)) = out.ask {
             let Some(credentials) = &self.disk.credentials else { return };
-            let shown = credentials.certificate;
+            let presented = credentials.certificate;
             // If no manager is known, the attempt times out.
             if let Some(manager) = self.choose_ca(number, skip_self, env) {
-                let body = Body::Renew { number, host: self.id, shown, via: None };
+                let body = Body::Renew { number, host: self.id, presented, via: None };
                 env.send(self.id, self.boot, manager, None, body);
             }
         }
@@ -174,7 +174,7 @@ impl Host {
     }
 
     /// Handles a certificate update from the dispatcher session.
-    pub fn certificate_news(&mut self, update: &CertificateUpdate, env: &mut Env) {
+    pub fn update_certificate(&mut self, update: &CertificateUpdate, env: &mut Env) {
         let Some(credentials) = &mut self.disk.credentials else { return };
         credentials.trust = update.root;
         if update.rotate {

@@ -179,7 +179,7 @@ pub(in crate::swarm::world) fn send_first_packet(
 impl Env {
     /// The hop at which a lossy link drops the request or the response that is sent now, if one does.
     pub(in crate::swarm::world) fn lost_segment(&self, request: u64, is_response: bool) -> Option<Step> {
-        let open = self.asking.open.get(&request)?;
+        let open = self.requests.open.get(&request)?;
         open.lossy_links.iter().find_map(|&ends| {
             let link = ends.map_or(self.net.default_link(), |(a, b)| self.net.link(a, b));
             let loss = self.net.loss_on(link, (ends, open.connection.from, open.connection.to, is_response));

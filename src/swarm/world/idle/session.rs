@@ -163,7 +163,7 @@ impl World {
         let (sessions, kernel) = (&mut self.env.idle.sessions, &mut self.env.kernel);
         sessions.rotation.get_or_insert_with(|| {
             let rotation = Time::ZERO + ROTATION * (generation(kernel.now()) + 1);
-            kernel.schedule(rotation - Duration::from_nanos(1), Event::Keys)
+            kernel.schedule(rotation - Duration::from_nanos(1), Event::KeyCheck)
         });
         sessions.asleep.resize(self.hosts.len(), None);
         sessions.asleep[host.index()] = Some(Arc::new(session));

@@ -33,12 +33,12 @@ fn cgroup(container: &Container) -> Cgroup {
 impl Env {
     /// Must be called after a container on `host` has started, ended, paused or resumed, or its limits have changed.
     pub(in crate::swarm::world) fn sync_cpu(&mut self, host: &Host) {
-        if self.asking.servers.is_empty() && !self.catalogue.has_cpu_profiles() {
+        if self.requests.servers.is_empty() && !self.catalogue.has_cpu_profiles() {
             return;
         }
         let (containers, now) = (&host.engine.containers, self.kernel.now());
         let started = |container: &Container| container.started_at.filter(|_| container.runs());
-        let cpu = self.asking.servers.host_or_insert(host.id, host.description.nano_cpus, now);
+        let cpu = self.requests.servers.host_or_insert(host.id, host.description.nano_cpus, now);
         let ended = cpu.remove_if(|server| containers.get(&server.container).and_then(started) != Some(server.started));
         for container in containers.values().filter(|container| container.contents.server.cpu.is_modelled()) {
             let Some(started) = started(container) else { continue };
@@ -58,8 +58,8 @@ impl Env {
 
     /// Must be called after a server's requests have changed.
     pub(super) fn reschedule_cpu(&mut self, host: HostId) {
-        if let Some((at, request)) = self.asking.servers.reschedule(host, self.kernel.now()) {
-            self.kernel.schedule(at, Event::Asking(request));
+        if let Some((at, request)) = self.requests.servers.reschedule(host, self.kernel.now()) {
+            self.kernel.schedule(at, Event::RequestTimer(request));
         }
     }
 }
@@ -67,16 +67,16 @@ impl Env {
 impl World {
     /// A container's use in its current run. It is zero if the container does not run or its image has no CPU keys.
     pub(crate) fn cpu_usage(&self, at: Endpoint) -> CpuUsage {
-        self.env.asking.servers.get(at).map(|server| server.usage(self.now())).unwrap_or_default()
+        self.env.requests.servers.get(at).map(|server| server.usage(self.now())).unwrap_or_default()
     }
 
     /// The nanocores that a container used during the last whole second.
     pub(crate) fn cpu_cores(&self, at: Endpoint) -> i64 {
-        self.env.asking.servers.get(at).map_or(0, |server| server.meter.cores(self.now()))
+        self.env.requests.servers.get(at).map_or(0, |server| server.meter.cores(self.now()))
     }
 
     /// The nanocores that a host's containers used during the last whole second.
     pub(crate) fn host_cpu_cores(&self, host: HostId) -> i64 {
-        self.env.asking.servers.host(host).map_or(0, |cpu| cpu.meter.cores(self.now()))
+        self.env.requests.servers.host(host).map_or(0, |cpu| cpu.meter.cores(self.now()))
     }
 }

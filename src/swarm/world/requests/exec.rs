@@ -81,7 +81,7 @@ impl World {
         for (pid, pending) in requests {
             let Some(request) = self.send_request(from, pending, RequestOrigin::Inside(host, number)) else { continue };
             self.host_mut(host).0.engine.requested(number, pid, request);
-            if let Some(open) = self.env.asking.open.get_mut(&request) {
+            if let Some(open) = self.env.requests.open.get_mut(&request) {
                 open.connection.unlisted = role == Role::HealthCheck;
             }
         }
@@ -94,26 +94,26 @@ impl World {
         pending: PendingOperation,
         reply_to: RequestOrigin,
     ) -> Option<u64> {
-        let PendingOperation::Page { to, patience: timeouts, on: reuse, what: request_info } = pending else {
+        let PendingOperation::Page { to, timeouts, on: reuse, what: request_info } = pending else {
             return None;
         };
         if request_info.method == UDP {
             if let Some((receiver, port)) = self.send_datagram(from, to) {
                 self.deliver_to_listener(receiver, (port, true), &request_info.path);
             }
-            let (number, mut connection) = (self.env.asking.next_id(), Connection::new(from, to, self.now(), None));
+            let (number, mut connection) = (self.env.requests.next_id(), Connection::new(from, to, self.now(), None));
             connection.unlisted = true;
             let stage = Stage::Done(Outcome::Empty);
             self.env
-                .asking
+                .requests
                 .open
                 .insert(number, OpenRequest { stage, request: request_info, ..OpenRequest::new(connection, reply_to) });
-            self.env.kernel.schedule_in(LOOPBACK, Event::Asking(number));
+            self.env.kernel.schedule_in(LOOPBACK, Event::RequestTimer(number));
             return Some(number);
         }
         let reused = reuse.and_then(|earlier| self.ask_again(earlier, timeouts, reply_to));
         let number = reused.unwrap_or_else(|| self.ask(from, to, timeouts, reply_to));
-        self.env.asking.describe(number, request_info);
+        self.env.requests.describe(number, request_info);
         Some(number)
     }
 
@@ -135,7 +135,7 @@ impl World {
         let Some(container) = self.hosts[server.host.index()].engine.containers.get(&server.container) else {
             return false;
         };
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return false };
+        let Some(open) = self.env.requests.open.get_mut(&number) else { return false };
         let port = (open.connection.accepted_port, false);
         let listener = container.runtime.has_socket(port) || !container.program.own;
         let fails_browser =

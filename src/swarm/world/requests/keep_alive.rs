@@ -19,7 +19,7 @@ const IPVS_IDLE_TIMEOUT: Duration = Duration::from_secs(900);
 impl World {
     /// Whether IPVS expires a request's connection before the response is sent at `at`. If so, the client is left waiting.
     pub(super) fn expires_before(&mut self, number: u64, at: Time) -> bool {
-        let Some(OpenRequest { connection, origin: reply_to, .. }) = self.env.asking.open.get_mut(&number) else {
+        let Some(OpenRequest { connection, origin: reply_to, .. }) = self.env.requests.open.get_mut(&number) else {
             return false;
         };
         let idle = connection.limit.map_or(at, |limit| limit.min(at)) - connection.begun;
@@ -43,7 +43,7 @@ impl World {
         reply_to: RequestOrigin,
     ) -> Option<u64> {
         let now = self.now();
-        let previous = self.env.asking.request_trace(Some(earlier), now)?;
+        let previous = self.env.requests.request_trace(Some(earlier), now)?;
         let (Some(Outcome::Answered(page)), super::Target::Address(address, port)) = (&previous.outcome, &previous.to)
         else {
             return None;
@@ -65,7 +65,7 @@ impl World {
             // No handshake is needed.
             packet.handshake_rtt = Duration::ZERO;
             self.track_sent_request(OpenRequest::new(connection, reply_to), packet);
-            return Some(self.env.asking.last_id);
+            return Some(self.env.requests.last_id);
         }
         let (description, reset) = match expired_entry {
             Some(entry) => {
@@ -84,10 +84,10 @@ impl World {
             (true, _) => (now + LOOPBACK * 2, Outcome::Reset),
             (false, limit) => (limit.unwrap_or(now + RETRANSMISSION_LIMIT), Outcome::NoAnswer),
         };
-        let number = self.env.asking.next_id();
+        let number = self.env.requests.next_id();
         let open = OpenRequest { stage: Stage::Done(outcome), ..OpenRequest::new(connection, reply_to) };
-        self.env.asking.open.insert(number, open);
-        self.env.kernel.schedule(at, Event::Asking(number));
+        self.env.requests.open.insert(number, open);
+        self.env.kernel.schedule(at, Event::RequestTimer(number));
         Some(number)
     }
 }

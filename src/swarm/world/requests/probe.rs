@@ -206,7 +206,7 @@ impl<'a> Prober<'a> {
         let (outcome, latency) = copy.run_alone(probe, self.timeout).unwrap_or((Outcome::NoAnswer, self.timeout));
         self.work += copy.env.kernel.handled();
         work::charge(work::PROBE + work::COMPLEX_EVENT * copy.env.kernel.handled());
-        let routes = copy.env.asking.traffic.activity.latest.iter().map(|each| each.route);
+        let routes = copy.env.requests.traffic.activity.latest.iter().map(|each| each.route);
         let mut links = routes.clone().filter_map(overlay_link);
         let poor_link = worst_link(world, links.clone());
         let status = match &outcome {
@@ -249,11 +249,11 @@ fn obstacle(copy: &World, outcome: &Outcome) -> Option<Obstacle> {
         if is_assumed {
             return Some(Obstacle::AssumedBackend);
         }
-        let mut calls = copy.env.asking.recent_traces().flat_map(|trace| &trace.parts);
+        let mut calls = copy.env.requests.recent_traces().flat_map(|trace| &trace.parts);
         return calls.any(|(url, _)| url.starts_with("https://")).then_some(Obstacle::AssumedTls);
     }
     // The innermost call ends first, and those around it only pass its failure on.
-    let table = &copy.env.asking;
+    let table = &copy.env.requests;
     let trace = table.recent_traces().find(|trace| trace.has_failed())?;
     match (&trace.to, trace.outcome.as_ref()?) {
         (Target::Name(name), _) => Some(Obstacle::Unresolved(name.to_string())),
@@ -295,9 +295,9 @@ impl World {
 
     /// Replaces all requests with the probe, and handles only its events. Returns its outcome and its latency.
     fn run_alone(&mut self, probe: &Probe, timeout: Duration) -> Option<(Outcome, Duration)> {
-        self.env.asking = RequestTable::default();
+        self.env.requests = RequestTable::default();
         self.env.forwards.clear();
-        self.env.told.clear();
+        self.env.client_events.clear();
         self.env.assumptions = Arc::default();
         for host in &self.hosts {
             self.env.sync_cpu(host);
@@ -308,10 +308,10 @@ impl World {
         let request = Arc::new(probe.request.as_probe());
         self.start_request(OpenRequest { request, ..open });
         loop {
-            if let Some(ClientEvent::Heard { outcome, took, .. }) = self.env.told.pop() {
+            if let Some(ClientEvent::RequestEnded { outcome, took, .. }) = self.env.client_events.pop() {
                 return Some((outcome, took));
             }
-            if let Event::Asking(number) = self.env.kernel.pop()?.event {
+            if let Event::RequestTimer(number) = self.env.kernel.pop()?.event {
                 self.on_request_timer(number);
             }
         }

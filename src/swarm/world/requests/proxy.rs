@@ -159,7 +159,7 @@ impl World {
         let mut cx = Context { files: &files, network: &network, has_labelled_containers, report: Report::default() };
         let result = decide(Arc::make_mut(&mut proxy), &mut cx);
         let mut report = cx.report;
-        if let Some(OpenRequest { connection, .. }) = self.env.asking.open.get_mut(&number) {
+        if let Some(OpenRequest { connection, .. }) = self.env.requests.open.get_mut(&number) {
             let last = connection.paths.last().and_then(|path| path.last());
             let location = last.map(|step| step.location.clone()).unwrap_or_default();
             report.notes.drain(..).for_each(|note| connection.record_step(Step::new(location.clone(), note)));
@@ -175,7 +175,7 @@ impl World {
         if proxy.is_some_and(|proxy| proxy.is_nginx() && proxy.next_step.is_some()) {
             self.load_nginx(at);
         }
-        let Some(OpenRequest { connection, request, .. }) = self.env.asking.open.get(&number) else { return };
+        let Some(OpenRequest { connection, request, .. }) = self.env.requests.open.get(&number) else { return };
         let request = Request {
             method: request.method,
             target: request.proxy_path.clone().unwrap_or_else(|| request.path.clone()),
@@ -185,7 +185,7 @@ impl World {
             port: connection.accepted_port,
             client,
         };
-        if let Some(open) = self.env.asking.open.get_mut(&number).filter(|open| open.request.path != request.target) {
+        if let Some(open) = self.env.requests.open.get_mut(&number).filter(|open| open.request.path != request.target) {
             Arc::make_mut(&mut open.request).path.clone_from(&request.target);
         }
         let decision = self.ask_proxy(number, at, |proxy, cx| proxy.route(&request, cx));
@@ -195,7 +195,7 @@ impl World {
 
     /// The proxy, the client's address and the latency back to the client, for a request that a proxy is working on.
     pub(super) fn working(&self, number: u64) -> Option<(Endpoint, Ipv4Addr, Duration)> {
-        match self.env.asking.open.get(&number)?.stage {
+        match self.env.requests.open.get(&number)?.stage {
             Stage::Working { endpoint, source, return_latency, .. } => Some((endpoint, source, return_latency)),
             _ => None,
         }
@@ -220,15 +220,15 @@ impl World {
             Decision::Redirect(status, url) => Some(HttpPage::redirect(status, &url, at, client)),
         };
         // Such a load would pass although every backend is down.
-        let criterion = self.env.asking.open.get(&number).map(|open| open.request.criterion).unwrap_or_default();
+        let criterion = self.env.requests.open.get(&number).map(|open| open.request.criterion).unwrap_or_default();
         if page.as_ref().is_none_or(|page| criterion.accepts(page))
             && let Some(load) = self.load_at_proxy(number)
         {
             let status = page.as_ref().map_or(200, |page| page.status);
             let text = t!(proxy_load_not_forwarded, image = familiar(without_digest(&image)), status);
-            let terminal = self.env.asking.loads.get(&load).and_then(|load| load.terminal);
+            let terminal = self.env.requests.loads.get(&load).and_then(|load| load.terminal);
             let now = self.now();
-            self.env.asking.traffic.unforwarded.entry(terminal).or_insert_with(|| (now, text.clone()));
+            self.env.requests.traffic.unforwarded.entry(terminal).or_insert_with(|| (now, text.clone()));
             self.env.assume(text);
         }
         match page {
@@ -239,7 +239,7 @@ impl World {
 
     /// The load that sent a request, if that has reached a proxy that has backends, or may have.
     fn load_at_proxy(&self, number: u64) -> Option<u32> {
-        let RequestOrigin::Load(load) = self.env.asking.open.get(&number)?.origin else { return None };
+        let RequestOrigin::Load(load) = self.env.requests.open.get(&number)?.origin else { return None };
         let (at, ..) = self.working(number)?;
         let container = self.running_container(at)?;
         let may_route =
@@ -269,12 +269,12 @@ impl World {
             return self.carry_out(number, Decision::Placeholder);
         }
         let depth = self.depth(number);
-        if depth >= MAX_CALL_DEPTH || self.env.asking.count_call(number) > MAX_CALLS_PER_REQUEST {
+        if depth >= MAX_CALL_DEPTH || self.env.requests.count_call(number) > MAX_CALLS_PER_REQUEST {
             self.env.assume(t!(proxy_loop, depth = MAX_CALL_DEPTH, limit = MAX_CALLS_PER_REQUEST));
             return self.carry_out(number, bad_gateway);
         }
-        let (now, subrequest) = (self.now(), self.env.asking.last_id + 1);
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let (now, subrequest) = (self.now(), self.env.requests.last_id + 1);
+        let Some(open) = self.env.requests.open.get_mut(&number) else { return };
         let timeouts = RequestTimeouts { connect: Some(forward.connect_timeout), whole: None };
         let mut connection = Connection::new(RequestSource::Container(at), to, now, timeouts);
         (connection.read_timeout, connection.unlisted) = (forward.read_timeout, open.connection.unlisted);

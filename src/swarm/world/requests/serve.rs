@@ -55,7 +55,7 @@ impl Env {
             }
         };
         for number in server.requests() {
-            let Some(open) = self.asking.open.get_mut(&number) else { continue };
+            let Some(open) = self.requests.open.get_mut(&number) else { continue };
             let Stage::Working { return_latency, .. } = open.stage else { continue };
             open.connection.record_step(step.clone());
             let (after, outcome) =
@@ -66,7 +66,7 @@ impl Env {
 
     /// Frees the worker that a request holds, if it holds one.
     pub(super) fn release_worker(&mut self, at: Endpoint, number: u64) {
-        if self.asking.servers.get_mut(at).is_some_and(|server| server.release(number, self.kernel.now())) {
+        if self.requests.servers.get_mut(at).is_some_and(|server| server.release(number, self.kernel.now())) {
             self.reschedule_cpu(at.host);
         }
     }
@@ -75,7 +75,7 @@ impl Env {
 impl World {
     /// Passes a request that has arrived to its server's CPU model.
     pub(super) fn enqueue(&mut self, number: u64, at: Endpoint, source: Ipv4Addr, return_latency: Duration) {
-        let (Some(container), Some(open)) = (self.running_container(at), self.env.asking.open.get(&number)) else {
+        let (Some(container), Some(open)) = (self.running_container(at), self.env.requests.open.get(&number)) else {
             return;
         };
         let rng = match open.attempt.retry {
@@ -87,15 +87,15 @@ impl World {
         let work = container.contents.server.cpu.per_request.as_ref().map_or(Duration::ZERO, |time| time.draw(rng));
         let sleep =
             if container.proxy().is_some() { Duration::ZERO } else { processing_time(&container.behaviour, rng) };
-        let is_accepted = self.env.asking.servers.get_mut(at).is_some_and(|it| it.submit(number, work, sleep, now));
+        let is_accepted = self.env.requests.servers.get_mut(at).is_some_and(|it| it.submit(number, work, sleep, now));
         if !is_accepted {
             return self.overflow(number, at);
         }
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let Some(open) = self.env.requests.open.get_mut(&number) else { return };
         open.server = Some(at);
         open.stage = Stage::Working { endpoint: at, source, return_latency, responses: Vec::new(), calls: 0 };
         if let Some(limit) = open.connection.limit {
-            self.env.kernel.schedule(limit, Event::Asking(number));
+            self.env.kernel.schedule(limit, Event::RequestTimer(number));
         }
         self.env.reschedule_cpu(at.host);
     }
@@ -103,9 +103,9 @@ impl World {
     /// Linux drops the SYN of a connection for which the backlog has no room, so the client sends it again.
     fn overflow(&mut self, number: u64, at: Endpoint) {
         let now = self.now();
-        let Some(open) = self.env.asking.open.get_mut(&number) else { return };
+        let Some(open) = self.env.requests.open.get_mut(&number) else { return };
         open.server = Some(at);
-        if let Some(server) = self.env.asking.servers.get(at).filter(|_| open.traced) {
+        if let Some(server) = self.env.requests.servers.get(at).filter(|_| open.traced) {
             open.connection.record_step(overflow_step(&self.hosts[at.host.index()], server));
         }
         let (next, stage) = match open.connection.looked(PacketOutcome::Silence, now) {
@@ -114,13 +114,14 @@ impl World {
             ConnectStep::Taken { .. } => unreachable!("a dropped packet is not accepted"),
         };
         open.stage = stage;
-        self.env.kernel.schedule(next.max(now), Event::Asking(number));
+        self.env.kernel.schedule(next.max(now), Event::RequestTimer(number));
     }
 
     /// Continues the requests on a host whose service time has ended.
     pub(super) fn on_cpu_timer(&mut self, host: HostId) {
         let now = self.now();
-        while let Some((container, number)) = self.env.asking.servers.host_mut(host).and_then(|cpu| cpu.pop_served(now))
+        while let Some((container, number)) =
+            self.env.requests.servers.host_mut(host).and_then(|cpu| cpu.pop_served(now))
         {
             self.on_served(number, Endpoint::new(host, container));
         }
@@ -132,7 +133,7 @@ impl World {
         let Some((_, source, return_latency)) = self.working(number) else {
             return self.env.release_worker(at, number);
         };
-        let (Some(open), Some(server)) = (self.env.asking.open.get_mut(&number), self.env.asking.servers.get(at))
+        let (Some(open), Some(server)) = (self.env.requests.open.get_mut(&number), self.env.requests.servers.get(at))
         else {
             return;
         };
@@ -162,9 +163,9 @@ impl World {
     /// Holds a request whose server was paused while it waited for another service. Returns whether it did.
     pub(super) fn defer_if_frozen(&mut self, number: u64, at: Endpoint) -> bool {
         let now = self.now();
-        let is_held = self.env.asking.open.get(&number).is_some_and(|open| open.served.is_some())
-            && self.env.asking.servers.get(at).is_some_and(|server| server.cgroup.frozen);
-        if is_held && let Some(server) = self.env.asking.servers.get_mut(at) {
+        let is_held = self.env.requests.open.get(&number).is_some_and(|open| open.served.is_some())
+            && self.env.requests.servers.get(at).is_some_and(|server| server.cgroup.frozen);
+        if is_held && let Some(server) = self.env.requests.servers.get_mut(at) {
             server.defer(number, now);
         }
         is_held
@@ -181,7 +182,7 @@ impl World {
         since: Time,
     ) {
         let now = self.now();
-        let Some(open) = self.env.asking.open.get(&number) else { return };
+        let Some(open) = self.env.requests.open.get(&number) else { return };
         let via = open.connection.entry.map_or(at.host, |entry| entry.host);
         let lost = if self.env.net.passable(at.host, via, EPHEMERAL) {
             self.env.lost_segment(number, true)
@@ -211,7 +212,7 @@ impl World {
     ) {
         let now = self.now();
         if now == since
-            && let Some(open) = self.env.asking.open.get_mut(&number)
+            && let Some(open) = self.env.requests.open.get_mut(&number)
         {
             open.connection.record_step(hop);
         }
@@ -226,7 +227,7 @@ impl World {
     /// The hops in its server that a failed request has not recorded yet.
     pub(super) fn unrecorded_steps(&self, number: u64, open: &OpenRequest, outcome: &Outcome) -> Vec<Step> {
         let Some((host, server)) =
-            open.server.and_then(|at| Some((self.host(at.host), self.env.asking.servers.get(at)?)))
+            open.server.and_then(|at| Some((self.host(at.host), self.env.requests.servers.get(at)?)))
         else {
             return Vec::new();
         };

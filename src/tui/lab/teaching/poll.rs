@@ -48,7 +48,7 @@ impl Lab {
 
     pub(in crate::tui) fn poll(&self) -> Option<Poll> {
         let lesson = self.lesson.as_ref().filter(|_| !self.timeline.is_past())?;
-        let Phase::Asks(index) = lesson.presenter.guide.flow.phase() else { return None };
+        let Phase::Prediction(index) = lesson.presenter.guide.flow.phase() else { return None };
         Poll::of(&lesson.presenter, index, &lesson.vote_counts()?)
     }
 

@@ -121,7 +121,7 @@ fn spans<'a>(presenter: &LessonPresenter, lines: &[&'a str], index: usize) -> Ve
     let backticks = |line: &&str| line.matches('`').count();
     let before: usize = lines[..index].iter().rev().take_while(|line| !line.is_empty()).map(backticks).sum();
     let after: usize = lines[index..].iter().take_while(|line| !line.is_empty()).map(backticks).sum();
-    let is_command = style == StyleRole::Key && presenter.position().1 == Phase::Works;
+    let is_command = style == StyleRole::Key && presenter.position().1 == Phase::Task;
     if is_command || (before + after) % 2 == 1 {
         return vec![(line, style)];
     }

@@ -20,7 +20,7 @@ impl LessonPane {
         let until = self.wait_until.map_or(until, |deadline| deadline.min(until));
         let stop = self.presenter.guide.run(timeline, until);
         let expired = self.wait_until.is_some_and(|deadline| timeline.now() >= deadline);
-        if expired || self.presenter.guide.flow.phase() != Phase::Works {
+        if expired || self.presenter.guide.flow.phase() != Phase::Task {
             self.wait_until = None;
         }
         stop
@@ -35,11 +35,11 @@ impl LessonPane {
     /// Handles a typed line. Returns false if the line is for the lab.
     pub fn handle_line(&mut self, timeline: &mut Timeline, text: &str) -> bool {
         let before = self.presenter.guide.flow.phase();
-        let InputResult::Told(response) = self.presenter.handle_line(timeline, text) else {
+        let InputResult::Output(response) = self.presenter.handle_line(timeline, text) else {
             // The lesson commands come first in `help`, so they scroll out of a short prompt.
             if text.trim() == "help"
-                && before == Phase::Works
-                && let InputResult::Told(help) = self.presenter.handle_line(timeline, "?")
+                && before == Phase::Task
+                && let InputResult::Output(help) = self.presenter.handle_line(timeline, "?")
             {
                 self.reply(help, timeline);
             } else {
@@ -50,13 +50,13 @@ impl LessonPane {
             return false;
         };
         self.reply(response, timeline);
-        if self.presenter.guide.flow.phase() != Phase::Works || timeline.is_past() {
+        if self.presenter.guide.flow.phase() != Phase::Task || timeline.is_past() {
             return true;
         }
         match before {
             // Give the injected fault time to take effect.
             Phase::Ready => self.wait_until = Some(timeline.now() + Duration::from_secs(1)),
-            Phase::Works if text.trim().is_empty() => self.wait_until = Some(timeline.now() + IDLE_ADVANCE),
+            Phase::Task if text.trim().is_empty() => self.wait_until = Some(timeline.now() + IDLE_ADVANCE),
             _ => {}
         }
         true

@@ -70,7 +70,7 @@ impl LessonPane {
             return None;
         }
         let flow = &self.presenter.guide.flow;
-        let Phase::Asks(index) = flow.phase() else { return None };
+        let Phase::Prediction(index) = flow.phase() else { return None };
         Some(tally(self.votes.as_ref()?, flow.step()?.predictions.get(index)?.options.len()))
     }
 
@@ -131,7 +131,7 @@ impl LessonPane {
     pub fn close_poll(&mut self, timeline: &mut Timeline) {
         let counts = self.vote_counts().unwrap_or_default();
         let flow = &self.presenter.guide.flow;
-        if let (Some(step), Phase::Asks(prediction)) = (flow.step_index(), flow.phase())
+        if let (Some(step), Phase::Prediction(prediction)) = (flow.step_index(), flow.phase())
             && let Some(winner) = winner(&counts)
             && !timeline.is_past()
         {

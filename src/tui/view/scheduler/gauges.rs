@@ -45,7 +45,7 @@ impl Gauge {
     pub fn choose(tables: &[Nodes<'_>], limit: usize) -> Vec<Self> {
         let mut all = BTreeSet::from([Self::CpuReserved, Self::MemoryReserved]);
         for table in tables {
-            if !table.world.env.asking.servers.is_empty() {
+            if !table.world.env.requests.servers.is_empty() {
                 all.insert(Self::CpuUsed);
             }
             if uses_memory(table.world) {

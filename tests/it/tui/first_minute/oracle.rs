@@ -239,13 +239,13 @@ impl Oracle<'_> {
     }
 
     /// Whether a copy of the swarm commits a change within this time.
-    fn accepts_write(&self, patience: Duration) -> bool {
+    fn accepts_write(&self, timeout: Duration) -> bool {
         let world = self.session.world();
         let host = world.host_named(&self.view().raft().leader).or(world.host_named("m1")).unwrap();
         let mut copy = Timeline::new(self.session.clone());
         let terminal = copy.open(host, None);
         copy.enter(terminal, "docker node update --label-add probe=1 w3").unwrap();
-        copy.run_terminal(terminal, world.now() + patience);
+        copy.run_terminal(terminal, world.now() + timeout);
         let finished = copy.present().done_since(self.session.done());
         finished.iter().any(|command| command.terminal == terminal && command.status == 0)
     }

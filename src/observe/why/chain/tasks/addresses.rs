@@ -82,8 +82,8 @@ pub(in crate::observe::why) fn is_full(state: &State, network: &Network) -> bool
     let attachments = state.tasks.values().flat_map(|task| task.networks.iter());
     let attachments = attachments.chain(state.services.values().flat_map(|service| service.endpoint.vips.iter()));
     let attachments = attachments.chain(state.nodes.values().flat_map(|node| node.attachments.iter()));
-    let attachments =
-        attachments.chain(state.nodes.values().flat_map(|node| node.guests.iter().map(|guest| &guest.place)));
+    let attachments = attachments
+        .chain(state.nodes.values().flat_map(|node| node.container_attachments.iter().map(|guest| &guest.place)));
     let on_network = attachments.filter(|attachment| attachment.network.key == network.key);
     let taken: BTreeSet<_> = on_network.filter_map(|attachment| attachment.address).chain([pool.gateway]).collect();
     subnet_size(network).is_some_and(|(_, usable)| taken.len() as u64 >= usable)
@@ -101,8 +101,10 @@ pub(in crate::observe::why) fn holders(world: &World, state: &State, network: &N
     let services: Vec<Text> = services.map(|service| service.name().to_text()).collect();
     let nodes = state.nodes.values().filter(|node| holds(&node.attachments));
     let nodes: Vec<Text> = nodes.map(|node| world.env.name(node.host).to_text()).collect();
-    let containers =
-        state.nodes.values().flat_map(|node| node.guests.iter().map(move |attached| (node.host, attached)));
+    let containers = state
+        .nodes
+        .values()
+        .flat_map(|node| node.container_attachments.iter().map(move |attached| (node.host, attached)));
     let containers = containers.filter(|(_, attached)| holds(std::slice::from_ref(&attached.place)));
     let containers: Vec<Text> = containers
         .map(|(host, attached)| {

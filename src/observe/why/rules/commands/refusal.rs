@@ -227,7 +227,9 @@ fn network_in_use(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
         |service: &&Service| network.is_some_and(|network| service.spec.task.uses.networks.contains(&network.key));
     let (users, name) = (cx.services().filter(uses).collect::<Vec<_>>(), network.map_or(id, |network| network.name()));
     let is_attached = |node: &&Node| {
-        node.guests.iter().any(|guest| network.is_some_and(|network| guest.place.network.key == network.key))
+        node.container_attachments
+            .iter()
+            .any(|guest| network.is_some_and(|network| guest.place.network.key == network.key))
     };
     if let Some(node) = cx.nodes().find(is_attached).filter(|_| users.is_empty()) {
         return Some(

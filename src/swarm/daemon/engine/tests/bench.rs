@@ -130,7 +130,7 @@ impl Bench {
             asked: None,
         };
         let result = act(&mut self.engine, &mut cx, &mut out);
-        for (at, timer) in out.alarms {
+        for (at, timer) in out.timers {
             self.timer_sequence += 1;
             self.timers.push((at, self.timer_sequence, timer));
         }

@@ -113,7 +113,7 @@ fn a_late_leave_is_final() {
     deliver(&mut gossip, now, 1, vec![MemberUpdate::Dead(peer(3), 1, peer(3))], Body::Rumours);
     assert_eq!(gossip.member(peer(3)).map(|member| member.standing), Some(MemberState::Left));
     let out = deliver(&mut gossip, now, 1, vec![MemberUpdate::Alive(peer(3), 9)], Body::Rumours);
-    assert!(out.news.is_empty() && gossip.records(NET).count() == 3);
+    assert!(out.events.is_empty() && gossip.records(NET).count() == 3);
 }
 
 /// networking.md §11, case 28: all five nodes reconverge after the three bootstrap nodes restart with new ids.
