@@ -4,6 +4,7 @@ mod aimed_chaos;
 mod availability;
 mod check_table;
 pub(crate) mod determinism;
+mod effects;
 mod equivalence;
 mod false_passes;
 mod fast_paths;
