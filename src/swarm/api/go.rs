@@ -1,5 +1,7 @@
 //! How Go formats durations, floats and strings, and parses booleans, integers and sizes. The client and the daemon both print these forms.
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+
 /// Go's `Duration.String`: `5s`, `1m0s`, `1.5s`, `100ms`.
 pub fn go_duration(nanos: i64) -> String {
     crate::engine::Duration::from_nanos(nanos).to_string()
@@ -148,4 +150,10 @@ pub fn bytes(text: &str) -> Result<i64, String> {
 /// Converts like Go's `int64(f)` on amd64, where overflow yields `i64::MIN`.
 fn go_int64(value: f64) -> i64 {
     if value >= 9_223_372_036_854_775_808.0 { i64::MIN } else { value as i64 }
+}
+
+/// Go's `url.QueryEscape`.
+pub(crate) fn query_escape(text: &str) -> String {
+    const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~').remove(b' ');
+    utf8_percent_encode(text, RESERVED).to_string().replace(' ', "+")
 }

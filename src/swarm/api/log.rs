@@ -3,6 +3,7 @@
 //! Source: moby `api/types/container` (logs options), `daemon/cluster/services.go`; cli.md §5.3, §5.8.
 
 use super::Labels;
+use super::go::query_escape;
 use std::sync::Arc;
 
 /// Selects the lines of a log.
@@ -55,20 +56,6 @@ fn pairs(attributes: &Labels) -> String {
     let pairs: Vec<String> =
         attributes.iter().map(|(key, value)| format!("{}={}", query_escape(key), query_escape(value))).collect();
     pairs.join(",")
-}
-
-/// Go's `url.QueryEscape`.
-fn query_escape(text: &str) -> String {
-    let mut escaped = String::new();
-    for byte in text.bytes() {
-        match byte {
-            b' ' => escaped.push('+'),
-            b'-' | b'_' | b'.' | b'~' => escaped.push(char::from(byte)),
-            _ if byte.is_ascii_alphanumeric() => escaped.push(char::from(byte)),
-            _ => escaped += &format!("%{byte:02X}"),
-        }
-    }
-    escaped
 }
 
 /// A chunk of a service or task log stream.

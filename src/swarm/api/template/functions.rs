@@ -4,6 +4,7 @@
 
 use super::printf::printf;
 use super::typed::Typed;
+use crate::swarm::api::go::query_escape;
 use serde_json::Value;
 use std::cmp::Ordering;
 
@@ -127,7 +128,7 @@ pub fn call(name: &str, arguments: &[Typed]) -> Result<Typed, String> {
             Value::String(text.replace('"', "&#34;").replace('\'', "&#39;"))
         }
         "js" => Value::String(sprint(arguments).chars().map(js_escape).collect()),
-        "urlquery" => Value::String(sprint(arguments).bytes().map(query_escape).collect()),
+        "urlquery" => Value::String(query_escape(&sprint(arguments))),
         _ => return Err("no such function".into()),
     };
     Ok(value.into())
@@ -139,16 +140,6 @@ fn js_escape(c: char) -> String {
         '\\' | '\'' | '"' => format!("\\{c}"),
         '<' | '>' | '&' | '=' | '\0'..='\u{1f}' => format!("\\u{:04X}", u32::from(c)),
         _ => c.to_string(),
-    }
-}
-
-/// Escapes a byte for a URL query.
-fn query_escape(byte: u8) -> String {
-    match byte {
-        b' ' => "+".into(),
-        b'-' | b'_' | b'.' | b'~' => char::from(byte).to_string(),
-        _ if byte.is_ascii_alphanumeric() => char::from(byte).to_string(),
-        _ => format!("%{byte:02X}"),
     }
 }
 
