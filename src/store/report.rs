@@ -28,19 +28,12 @@ enum FileResult {
 
 /// Puts a warning before what is said about an attempt that is practice.
 fn with_practice_warning(owner: &Owner, text: Text) -> Text {
-    match owner {
-        Owner::Anonymous => Text::join(
-            [t!(store_without_id), text],
-            "
-",
-        ),
-        Owner::Practising(_) => Text::join(
-            [t!(store_practice), text],
-            "
-",
-        ),
-        Owner::Graded(_) => text,
-    }
+    let warning = match owner {
+        Owner::Anonymous => t!(store_without_id),
+        Owner::Practising(_) => t!(store_practice),
+        Owner::Graded(_) => return text,
+    };
+    Text::join([warning, text], "\n")
 }
 
 /// Adds the partial credit of a score to its description.

@@ -32,10 +32,10 @@ impl Base {
     pub fn write(&self, args: &DrillArgs, patch: &str, uses_labels: bool) -> bool {
         let Some(path) = args.patch.as_deref() else { return true };
         let written = write(path, patch);
-        if written && !args.quiet {
-            self.explain(path, patch, uses_labels);
-        } else {
+        if !written {
             errln!("There is no patch to review. Run the drill again, with a --patch file that can be written.");
+        } else if !args.quiet {
+            self.explain(path, patch, uses_labels);
         }
         written
     }

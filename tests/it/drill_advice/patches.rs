@@ -120,6 +120,8 @@ fn a_patch_edits_the_file_that_decides_and_raises_the_version_of_all() {
 
     sandbox.ok(&format!("drill base.yml sub/second.yml {ONE_NODE} --strict --patch fix.patch"), "");
     assert!(sandbox.read("fix.patch").is_empty() && sandbox.read("fix.patch~").contains("start-first"));
+    let quiet = sandbox.run(&format!("drill base.yml {ONE_NODE} --quiet --patch quiet.patch"), "");
+    assert!(sandbox.0.join("quiet.patch").exists() && !quiet.stderr.contains("--patch"), "{}", quiet.stderr);
     assert_eq!(sandbox.run("drill base.yml --patch base.yml", "").status, Some(2));
 }
 
