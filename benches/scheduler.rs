@@ -56,7 +56,7 @@ fn cluster(size: ClusterSize) -> State {
             }),
             certificate: Default::default(),
             attachments: Default::default(),
-            guests: Default::default(),
+            container_attachments: Default::default(),
             status: NodeStatus { state: NodeState::Ready, message: "", addr: Ipv4Addr::LOCALHOST },
             host: HostId(1),
         })));

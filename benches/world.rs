@@ -123,10 +123,8 @@ fn requests(bencher: Bencher<'_, '_>) {
     let count = 1_000_000;
     let (every, timeout) = (Duration::from_micros(100), Duration::from_secs(3));
     bencher.counter(ItemsCount::new(count)).with_inputs(|| world.clone()).bench_local_refs(|world| {
-        let number = world.load(
-            LoadParameters { from: RequestSource::Outside, to, every, count, timeout: timeout },
-            ClientId(1_000_000),
-        );
+        let number =
+            world.load(LoadParameters { from: RequestSource::Outside, to, every, count, timeout }, ClientId(1_000_000));
         advance(world, 101);
         assert_eq!(world.env.requests.loads[&number].served(), count);
     });

@@ -499,7 +499,7 @@ impl Client {
         write(&mut actions, Output::Out(output));
         match next {
             NextAction::Request(body) => {
-                let request = self.request(body.into());
+                let request = self.request(body);
                 actions.push(request);
             }
             NextAction::Sleep(after) => actions.push(Action::Timer { after }),

@@ -49,7 +49,7 @@ impl HostId {
 }
 
 /// The state of a host, as it affects the network.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Default, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum HostState {
     /// Running. The kernel accepts packets and resets the connections of dead processes.
     #[default]

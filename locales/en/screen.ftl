@@ -81,6 +81,7 @@ footer_suggestions = faults and repairs
 footer_more = read on
 footer_continue = continue
 footer_answer = after your answer
+footer_fault = inject a fault
 footer_commands = show the commands
 footer_wait = wait
 footer_waiting = Waiting for the cluster

@@ -257,7 +257,6 @@ ui_key_undo = undo the last change
 ui_key_fork = fork the timeline
 ui_key_mark = add a bookmark
 ui_key_cause = jump to the cause
-ui_key_fault = inject a fault
 live_keys_help = inject a fault / traffic
 seeds_keys_help = compare / run 30 seeds
 ui_key_find = find / next / previous

@@ -93,6 +93,7 @@ footer_suggestions = сбои и исправления
 footer_more = читать дальше
 footer_continue = продолжить
 footer_answer = после ответа
+footer_fault = вызвать сбой
 footer_commands = показать команды
 footer_wait = подождать
 footer_waiting = Ожидание кластера

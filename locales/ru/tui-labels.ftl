@@ -240,7 +240,6 @@ ui_key_undo = отменить изменение
 ui_key_fork = создать ветку истории
 ui_key_mark = добавить закладку
 ui_key_cause = перейти к причине
-ui_key_fault = вызвать сбой
 live_keys_help = вызвать сбой / трафик
 seeds_keys_help = сравнить / 30 seed
 ui_key_find = найти / далее / назад

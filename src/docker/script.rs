@@ -232,12 +232,12 @@ impl<'a> Context<'a> {
 
     /// Makes Ctrl-C send `request` to the daemon instead of terminating the client.
     pub fn on_interrupt(&mut self, request: Request) {
-        self.interrupt = Some(OnInterrupt::KeepWaiting(request.into()));
+        self.interrupt = Some(OnInterrupt::KeepWaiting(request));
     }
 
     /// Makes Ctrl-C send `request` to the daemon before terminating the client.
     pub fn on_interrupt_exit(&mut self, request: Request) {
-        self.interrupt = Some(OnInterrupt::Exit(request.into()));
+        self.interrupt = Some(OnInterrupt::Exit(request));
     }
 
     /// Makes Ctrl-C send `call` and print `text` before terminating the client.

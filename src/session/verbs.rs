@@ -50,18 +50,16 @@ impl Session {
     /// Runs a command that names its hosts, and whose start is already in the log.
     pub(super) fn execute_verb(&mut self, id: TerminalId, text: &str) {
         let parse = if self.world.env.rules.faults_take_several_names { parse_command } else { parse_with_one_name };
+        // A command may set a status of its own, as `load stop` does if its loads have already ended.
+        self.terminals[id.0].status = 0;
         let result = match parse(text) {
             Ok(LabCommand::Ssh(destination)) => return ssh::run(&mut Context::new(self, id), &[&destination], None),
             Ok(command) => self.run_lab_command(id, &command, text),
             Err(error) => Err(Text::join([error.summary(), text.into()], ": ")),
         };
         match result {
-            Ok(Some(text)) => {
-                let terminal = &mut self.terminals[id.0];
-                terminal.print_message(text);
-                terminal.status = 0;
-            }
-            Ok(None) => self.terminals[id.0].status = 0,
+            Ok(Some(text)) => self.terminals[id.0].print_message(text),
+            Ok(None) => {}
             Err(text) => self.terminals[id.0].reject(1, text),
         }
     }

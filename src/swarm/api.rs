@@ -62,7 +62,7 @@ use std::sync::Arc;
 pub type Labels = BTreeMap<String, String>;
 
 /// A request to a host's daemon. Each variant is one endpoint.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 #[repr(u8)]
 pub enum Request {
     /// `GET /info`
@@ -499,7 +499,7 @@ impl Response {
 }
 
 /// A daemon error, which the client prints after `Error response from daemon: `.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 #[error("{message}")]
 pub struct ApiError {
     /// The HTTP status.
@@ -524,7 +524,7 @@ impl ApiError {
 }
 
 /// The gRPC codes that Swarm uses. Error messages print a variant's name, which must stay gRPC's.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Code {
     Unknown,
     InvalidArgument,
@@ -554,7 +554,7 @@ impl Code {
 }
 
 /// Why a request got no response.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum NoAnswer {
     /// The socket file is missing: dockerd was shut down cleanly.
     NoSocket,
@@ -568,7 +568,7 @@ pub enum NoAnswer {
 pub type Answer = Result<Response, Failure>;
 
 /// Why there is no [`Response`].
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Failure {
     /// The daemon returned an error.
     Api(ApiError),

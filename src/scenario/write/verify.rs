@@ -172,10 +172,11 @@ impl Original {
     }
 }
 
-/// Writing a file is no event, so the fingerprint does not cover it.
+/// The fingerprint covers neither the bodies of requests nor the writing of a file.
 fn is_same(one: &Session, other: &Session) -> bool {
     let mut hosts = one.world().hosts().iter().zip(other.world().hosts());
-    one.fingerprint() == other.fingerprint() && hosts.all(|(one, other)| one.engine.paths == other.engine.paths)
+    (one.fingerprint(), one.request_digest()) == (other.fingerprint(), other.request_digest())
+        && hosts.all(|(one, other)| one.engine.paths == other.engine.paths)
 }
 
 /// The paths on the hosts of `one` that are missing or different in `other`.

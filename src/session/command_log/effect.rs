@@ -230,7 +230,7 @@ mod tests {
             &["docker rm -f a", "docker container remove --force=true a", "docker rm -vf a", "docker kill -s 9 a"],
             &["docker service update --image x web", "docker service update web -d --env-add A=api --image=x"],
             &["grep -iq paused", "grep --ignore-case -e paused rollback.txt", "egrep --quiet -i paused"],
-            &["stop m2 m3", "docker-machine stop m2 m3"],
+            &["boot m2 m3", "docker-machine start m2 m3"],
         ] {
             assert_ne!(effect(spellings[0]), Effect::Other, "{spellings:?}");
             assert!(spellings.iter().all(|line| effect(line) == effect(spellings[0])), "{spellings:?}");

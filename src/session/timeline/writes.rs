@@ -3,6 +3,7 @@
 //! A write is noted where it happens: on a disk, in a fault, or in a request that a daemon has accepted. A request with
 //! an unknown outcome counts as a write, so that `undo` never reverts more than one change.
 
+use crate::engine::Fingerprint;
 use crate::net::HostId;
 use crate::session::command_log::changes::Changes;
 use crate::session::{Session, TerminalId};
@@ -27,6 +28,7 @@ pub(in crate::session) struct Writes {
     execs: BTreeMap<ClientId, Arc<Exec>>,
     /// Every write, if a scenario has asked for them.
     pub(in crate::session) changes: Option<Changes>,
+    request_digest: Fingerprint,
 }
 
 /// A running `docker exec`, with the state that it started from.
@@ -93,6 +95,12 @@ impl Session {
         execs.chain(unanswered.values().copied()).chain(*last).max()
     }
 
+    /// A hash of the requests of all Docker clients, of which the fingerprint covers only the kinds. It depends on the
+    /// layout of the API's types, so it must never be stored.
+    pub(crate) fn request_digest(&self) -> Fingerprint {
+        self.writes.request_digest
+    }
+
     /// Like [`Self::last_write`], without the commands whose outcome is still open.
     pub(crate) fn last_completed_write(&self) -> Option<usize> {
         self.writes.last
@@ -118,6 +126,7 @@ impl Session {
         call: Request,
     ) {
         let input = self.terminals[id.0].inputs.front().map_or(0, |input| input.index);
+        self.writes.request_digest.fold_hash(&call);
         if is_mutating(&call) {
             self.writes.unanswered.insert((client, number), input);
             if let Some(changes) = &mut self.writes.changes {

@@ -40,7 +40,7 @@ pub struct ClusterInfo {
 }
 
 /// The cluster's settings. The struct is flat, but serialises to moby's nested JSON.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ClusterSpec {
     /// Always `default`.
     pub name: String,
@@ -73,7 +73,7 @@ pub struct ClusterSpec {
 }
 
 /// An external certificate authority.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ExternalCa {
     /// Always `cfssl`.
     #[serde(rename = "Protocol", skip_serializing_if = "String::is_empty")]
@@ -189,7 +189,7 @@ pub struct Swarm {
 }
 
 /// The two join tokens.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct JoinTokens {
     /// The worker token, `SWMTKN-1-...`.
@@ -199,7 +199,7 @@ pub struct JoinTokens {
 }
 
 /// `POST /swarm/init`. Absent and zero fields take the daemon's defaults.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct SwarmInitRequest {
     /// Listen address, `<ip|interface>[:port]`. The client's default is `0.0.0.0:2377`.
     pub listen_addr: String,
@@ -234,7 +234,7 @@ pub struct SwarmInitRequest {
 }
 
 /// `POST /swarm/join`
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct SwarmJoinRequest {
     /// `HOST[:PORT]` of a manager.
     pub remote_addr: String,
@@ -251,7 +251,7 @@ pub struct SwarmJoinRequest {
 }
 
 /// The credentials that a cluster update rotates.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct RotateFlags {
     /// The workers' join token.
     pub worker_token: bool,

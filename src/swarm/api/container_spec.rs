@@ -6,7 +6,7 @@ use super::{ConfigReference, HealthConfig, Labels, Mount, SecretReference, is_ze
 use serde::Serialize;
 
 /// The container of a task.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ContainerSpec {
     /// Image reference, including the digest once pinned.
@@ -95,7 +95,7 @@ pub struct ContainerSpec {
 }
 
 /// Settings for the container's `/etc/resolv.conf`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct DnsConfig {
     /// Addresses of name servers.
@@ -110,7 +110,7 @@ pub struct DnsConfig {
 }
 
 /// Security options of a container. Only `credential_spec` is used; the other fields exist to match moby's JSON.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Privileges {
     /// Managed service account credentials (Windows).
     #[serde(rename = "CredentialSpec")]
@@ -124,7 +124,7 @@ pub struct Privileges {
 }
 
 /// The source of a credential spec. Exactly one field is set.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct CredentialSpec {
     /// ID of a config.
@@ -136,7 +136,7 @@ pub struct CredentialSpec {
 }
 
 /// A process resource limit. -1 means unlimited.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Ulimit {
     /// The resource, such as `nofile`.

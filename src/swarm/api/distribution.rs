@@ -8,7 +8,7 @@ pub(crate) mod usage;
 use std::collections::BTreeMap;
 
 /// What an API client's `AuthConfig` amounts to. The model accepts any password, so it never sees one.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub enum Credentials {
     Anonymous,
     /// Without a `registry`, they apply to that of the request's image.
@@ -17,7 +17,7 @@ pub enum Credentials {
     },
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub enum Operation {
     Build(Build),
     /// Source and target.
@@ -50,7 +50,7 @@ pub enum Operation {
     UpdateCpus(String, i64),
 }
 
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Hash)]
 pub struct Build {
     /// The absolute path of the build context on the daemon's host, or empty for none.
     pub context: String,
@@ -64,7 +64,7 @@ pub struct Build {
 }
 
 /// The arguments of `docker cp`. The paths are absolute, but keep a final `/` or `/.`.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub struct FileCopy {
     pub container: String,
     pub source: String,

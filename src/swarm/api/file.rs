@@ -25,7 +25,7 @@ pub struct File {
 }
 
 /// The user-supplied definition of a secret or config.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct FileSpec {
     /// The name.
@@ -46,7 +46,7 @@ fn base64<S: Serializer>(data: &[u8], serializer: S) -> Result<S::Ok, S::Error> 
 }
 
 /// A driver and its options.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Driver {
     /// Driver name.
@@ -58,7 +58,7 @@ pub struct Driver {
 }
 
 /// The file through which a task reads a secret or config.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct FileTarget {
     /// File path, relative to `/run/secrets` for a secret and to `/` for a config.
     #[serde(rename = "Name")]
@@ -75,7 +75,7 @@ pub struct FileTarget {
 }
 
 /// A service's reference to a secret.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct SecretReference {
     /// The target file.
     #[serde(rename = "File")]
@@ -89,7 +89,7 @@ pub struct SecretReference {
 }
 
 /// A service's reference to a config.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ConfigReference {
     /// The target file.
     #[serde(rename = "File")]

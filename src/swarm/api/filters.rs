@@ -6,7 +6,7 @@ use regex::Regex;
 use std::collections::BTreeMap;
 
 /// `filters` of a list request: key to accepted values (values of one key are OR-ed, keys are AND-ed).
-#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 pub struct Filters(pub BTreeMap<String, Vec<String>>);
 
 impl Filters {

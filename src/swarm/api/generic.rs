@@ -5,7 +5,7 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 
 /// A user-defined node resource. Reservations are always discrete.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct GenericResource {
     /// Set for a named resource.
@@ -17,7 +17,7 @@ pub struct GenericResource {
 }
 
 /// A single identifiable resource, such as `GPU=UUID1`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NamedResource {
     /// The user-defined resource type.
@@ -27,7 +27,7 @@ pub struct NamedResource {
 }
 
 /// A count of interchangeable resources, such as `SSD=3`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct DiscreteResource {
     /// The user-defined resource type.

@@ -4,7 +4,7 @@ use super::is_zero;
 use serde::Serialize;
 
 /// A health check configuration. Zero fields are inherited from the image or the engine's defaults.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct HealthConfig {
     /// `["NONE"]`, `["CMD", ARG...]` or `["CMD-SHELL", COMMAND]`. If empty, inherited from the image.

@@ -6,7 +6,7 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 
 /// Host options that are stored and shown by `docker inspect`, but mostly not simulated.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct HostOptions {
     /// Logging configuration. An empty driver name means the daemon's default.
     pub log: LogConfig,
@@ -199,7 +199,7 @@ pub struct ContainerHostConfig {
 }
 
 /// A container's logging configuration.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct LogConfig {
     /// The logging driver.
@@ -210,7 +210,7 @@ pub struct LogConfig {
 }
 
 /// A host device exposed to a container.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Device {
     /// Device path on the host.

@@ -81,7 +81,7 @@ pub struct SwarmInfo {
 }
 
 /// A manager known to a node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Peer {
     /// The manager's node ID.
     #[serde(rename = "NodeID")]
@@ -92,7 +92,7 @@ pub struct Peer {
 }
 
 /// `GET /version`
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Version {
     /// Engine version, such as `29.7.2`.
     pub version: String,

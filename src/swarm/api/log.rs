@@ -7,7 +7,7 @@ use super::go::query_escape;
 use std::sync::Arc;
 
 /// Selects the lines of a log.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LogOptions {
     /// Maximum number of most recent lines per task or container.
     pub tail: Option<u64>,
@@ -18,7 +18,7 @@ pub struct LogOptions {
 }
 
 /// One line of container output.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LogLine {
     /// Timestamp in nanoseconds of virtual time.
     pub at: i64,

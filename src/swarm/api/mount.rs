@@ -4,7 +4,7 @@ use super::{Driver, Labels, is_zero};
 use serde::Serialize;
 
 /// A mount in a service's containers.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Mount {
     /// `bind`, `volume`, `tmpfs`, `npipe`, `cluster` or `image`.
@@ -40,7 +40,7 @@ pub struct Mount {
 }
 
 /// Options for a bind mount.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct BindOptions {
     /// Propagation mode, such as `rprivate`.
@@ -61,7 +61,7 @@ pub struct BindOptions {
 }
 
 /// Options for a volume mount.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct VolumeOptions {
     /// Whether to skip copying the image's files into the volume.
@@ -79,7 +79,7 @@ pub struct VolumeOptions {
 }
 
 /// Options for an image mount.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ImageOptions {
     /// Subdirectory of the image to mount.
@@ -88,7 +88,7 @@ pub struct ImageOptions {
 }
 
 /// Options for a tmpfs mount.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct TmpfsOptions {
     /// Size limit in bytes; 0 means unlimited.
@@ -100,5 +100,5 @@ pub struct TmpfsOptions {
 }
 
 /// Options for a cluster volume mount. Empty, as in moby.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ClusterOptions {}

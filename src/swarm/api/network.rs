@@ -68,7 +68,7 @@ pub struct Network {
 }
 
 /// A network's IP address management configuration.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Ipam {
     /// IPAM driver: `default`.
@@ -80,7 +80,7 @@ pub struct Ipam {
 }
 
 /// A subnet.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct IpamConfig {
     /// The subnet in CIDR notation.
     #[serde(rename = "Subnet", skip_serializing_if = "String::is_empty")]
@@ -94,7 +94,7 @@ pub struct IpamConfig {
 }
 
 /// The network from which a configuration is copied. Not modelled.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ConfigFrom {
     /// A network's name.
@@ -102,7 +102,7 @@ pub struct ConfigFrom {
 }
 
 /// A node in a network's gossip group.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NetworkPeer {
     /// Gossip node name: 12 hex digits, regenerated on each daemon start.
     #[serde(rename = "Name")]
@@ -113,7 +113,7 @@ pub struct NetworkPeer {
 }
 
 /// A service on a network.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NetworkService {
     /// The virtual IP (VIP). Empty in DNS round-robin mode.
     #[serde(rename = "VIP")]
@@ -130,7 +130,7 @@ pub struct NetworkService {
 }
 
 /// A task on a network.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NetworkTask {
     /// The name of its container.
     #[serde(rename = "Name")]
@@ -147,7 +147,7 @@ pub struct NetworkTask {
 }
 
 /// A container's endpoint on a network.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NetworkEndpoint {
     /// The container's name.
     #[serde(rename = "Name")]
@@ -174,7 +174,7 @@ impl NetworkEndpoint {
 }
 
 /// The runtime status of a network.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NetworkStatus {
     /// Address usage.
     #[serde(rename = "IPAM")]
@@ -182,7 +182,7 @@ pub struct NetworkStatus {
 }
 
 /// Address usage of a network.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct IpamStatus {
     /// Usage by subnet.
@@ -191,7 +191,7 @@ pub struct IpamStatus {
 }
 
 /// Address usage of a subnet.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct SubnetStatus {
     /// Number of addresses in use, including reserved ones.
     #[serde(rename = "IPsInUse")]
@@ -202,7 +202,7 @@ pub struct SubnetStatus {
 }
 
 /// `POST /networks/create`
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct NetworkCreateRequest {
     /// Network name.
     pub name: String,
@@ -225,7 +225,7 @@ pub struct NetworkCreateRequest {
 }
 
 /// A network to which a service's tasks attach.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NetworkAttachmentConfig {
     /// Network ID or name.

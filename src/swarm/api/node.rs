@@ -4,7 +4,7 @@ use super::{GenericResource, Labels, is_zero};
 use serde::Serialize;
 
 /// An object's version. An update is rejected unless it carries the current one.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ObjectVersion {
     /// The store's version index.
@@ -42,7 +42,7 @@ pub struct Node {
 }
 
 /// The desired configuration of a node.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NodeSpec {
     /// Unused by Docker, but may be set.
@@ -77,7 +77,7 @@ pub struct NodeDescription {
 }
 
 /// Architecture (`x86_64`) and OS (`linux`).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Platform {
     /// CPU architecture, as `uname -m` prints it.
     #[serde(rename = "Architecture", skip_serializing_if = "String::is_empty")]
@@ -88,7 +88,7 @@ pub struct Platform {
 }
 
 /// The total resources of a node.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NodeResources {
     /// CPUs, in units of 10⁻⁹.
     #[serde(rename = "NanoCPUs", skip_serializing_if = "is_zero")]
@@ -117,7 +117,7 @@ pub struct EngineDescription {
 }
 
 /// A plugin of an engine.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Plugin {
     /// `Log`, `Network` or `Volume`.
@@ -128,7 +128,7 @@ pub struct Plugin {
 }
 
 /// A trust root and a certificate issuer.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct TlsInfo {
     /// PEM text of the cluster's root certificate.
@@ -143,7 +143,7 @@ pub struct TlsInfo {
 }
 
 /// A node's status as recorded by the managers.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct NodeStatus {
     /// `unknown`, `down`, `ready`, `disconnected`.
@@ -157,7 +157,7 @@ pub struct NodeStatus {
 }
 
 /// A manager's status in the Raft cluster.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ManagerStatus {
     /// Whether it is the leader.

@@ -7,7 +7,7 @@ use super::Filters;
 use super::time::EPOCH_UNIX_SECONDS;
 use serde_json::{Value, json};
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub enum Query {
     Containers {
         all: bool,
@@ -30,7 +30,7 @@ pub enum Query {
 }
 
 /// Asks for a sample of containers' resource use. The daemon takes samples at whole seconds.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Hash)]
 pub struct StatsQuery {
     /// If empty, the running containers, or with `all` every one.
     pub names: Vec<String>,

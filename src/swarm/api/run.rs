@@ -6,7 +6,7 @@ use serde::Serialize;
 use std::sync::Arc;
 
 /// `POST /containers/create`
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Hash)]
 pub struct ContainerCreate {
     /// Container name. If empty, the engine generates one.
     pub name: String,
@@ -75,7 +75,7 @@ pub(crate) fn split_tmpfs(text: &str) -> (&str, &str) {
 }
 
 /// A port to publish.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct PortRequest {
     /// The container port.
     pub target: u16,
@@ -88,7 +88,7 @@ pub struct PortRequest {
 }
 
 /// A requested network endpoint.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct EndpointRequest {
     /// Network name or ID.
     pub network: String,
@@ -99,7 +99,7 @@ pub struct EndpointRequest {
 }
 
 /// A requested mount.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct MountRequest {
     /// `bind`, `volume` or `tmpfs`.
     pub kind: String,
@@ -114,7 +114,7 @@ pub struct MountRequest {
 }
 
 /// Creates and starts an exec instance (`POST /containers/{id}/exec`).
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ExecRequest {
     /// Container ID, name or unique ID prefix.
     pub id: String,
@@ -139,7 +139,7 @@ pub struct ExecRequest {
 }
 
 /// The state of an interactive shell between commands.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct ShellState {
     /// Working directory.
     pub dir: String,
@@ -260,7 +260,7 @@ pub struct Volume {
 }
 
 /// `POST /volumes/create`
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct VolumeCreate {
     /// Volume name. If empty, the engine generates 64 hex digits.
     pub name: String,
@@ -273,7 +273,7 @@ pub struct VolumeCreate {
 }
 
 /// `GET /events`
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct EventsRequest {
     /// Start time, in virtual nanoseconds on the host's clock. If `None`, only new events are returned.
     pub since: Option<i64>,

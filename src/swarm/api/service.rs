@@ -43,7 +43,7 @@ pub struct Service {
 }
 
 /// The execution status of a job.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct JobStatus {
     /// The current iteration. Starts at 0 and increases with each update.
@@ -53,7 +53,7 @@ pub struct JobStatus {
 }
 
 /// The task counts that `service ls` shows.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ServiceStatus {
     /// Tasks in the running state, regardless of their desired state.
@@ -65,7 +65,7 @@ pub struct ServiceStatus {
 }
 
 /// The desired state of a service.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ServiceSpec {
     /// Service name. If empty on creation, the engine generates one.
@@ -88,7 +88,7 @@ pub struct ServiceSpec {
 }
 
 /// A service's scheduling mode.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum ServiceMode {
     /// A fixed number of replicas.
     Replicated {
@@ -118,7 +118,7 @@ impl Default for ServiceMode {
 }
 
 /// The specification of a task.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct TaskSpec {
     /// The container.
@@ -146,7 +146,7 @@ pub struct TaskSpec {
 }
 
 /// Limits and reservations.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ResourceRequirements {
     /// Upper limits on the task's usage.
@@ -164,7 +164,7 @@ pub struct ResourceRequirements {
 }
 
 /// An amount of resources.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Resources {
     /// CPUs, in units of 10⁻⁹.
     #[serde(rename = "NanoCPUs", skip_serializing_if = "is_zero")]
@@ -181,7 +181,7 @@ pub struct Resources {
 }
 
 /// Controls whether and when a terminated task is replaced.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct RestartPolicy {
     /// `none`, `on-failure` or `any`; empty means any.
@@ -199,7 +199,7 @@ pub struct RestartPolicy {
 }
 
 /// Where tasks may run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct Placement {
     /// Constraints that a node must all satisfy.
@@ -217,7 +217,7 @@ pub struct Placement {
 }
 
 /// `spread=LABEL`
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct PlacementPreference {
     /// Spread evenly over the values of a label.
@@ -225,7 +225,7 @@ pub struct PlacementPreference {
 }
 
 /// The label of a spread preference.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct SpreadOver {
     /// `node.labels.X` or `engine.labels.X`
@@ -253,8 +253,19 @@ pub struct UpdateConfig {
     pub order: String,
 }
 
+impl std::hash::Hash for UpdateConfig {
+    fn hash<H: std::hash::Hasher>(&self, state: &mut H) {
+        self.parallelism.hash(state);
+        self.delay.hash(state);
+        self.failure_action.hash(state);
+        self.monitor.hash(state);
+        self.max_failure_ratio.to_bits().hash(state);
+        self.order.hash(state);
+    }
+}
+
 /// The requested endpoint mode and published ports of a service.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct EndpointSpec {
     /// `vip` or `dnsrr`; empty means vip.
@@ -266,7 +277,7 @@ pub struct EndpointSpec {
 }
 
 /// A published port.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct PortConfig {
     /// A name, unused by the command line.
@@ -287,7 +298,7 @@ pub struct PortConfig {
 }
 
 /// The allocated endpoint of a service.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Endpoint {
     /// The spec that it was allocated for.
     #[serde(rename = "Spec")]
@@ -301,7 +312,7 @@ pub struct Endpoint {
 }
 
 /// A service's virtual IP (VIP) on one network.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct VirtualIp {
     /// Network ID.
     #[serde(rename = "NetworkID")]
@@ -312,7 +323,7 @@ pub struct VirtualIp {
 }
 
 /// The status of a rolling update.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct UpdateStatus {
     /// `updating`, `paused`, `completed`, `rollback_started`, `rollback_paused`, `rollback_completed`.

@@ -77,7 +77,7 @@ pub struct TaskStatus {
 }
 
 /// The container of a task.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct ContainerStatus {
     /// Container ID (64 hex digits).
     #[serde(rename = "ContainerID")]
@@ -91,7 +91,7 @@ pub struct ContainerStatus {
 }
 
 /// Host-mode ports of a running task.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct PortStatus {
     /// The ports.
     #[serde(rename = "Ports", skip_serializing_if = "Vec::is_empty")]

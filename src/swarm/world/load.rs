@@ -143,7 +143,7 @@ impl World {
             return self.finish_load_if_done(number);
         }
         let Some(load) = self.env.requests.loads.get_mut(&number) else { return };
-        let LoadParameters { from, mut to, count, timeout: timeout, .. } = load.parameters;
+        let LoadParameters { from, mut to, count, timeout, .. } = load.parameters;
         if let Some(balancer) = &mut load.balancer {
             to.0 = balancer.pick();
         }

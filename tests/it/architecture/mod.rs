@@ -325,13 +325,15 @@ fn the_model_uses_no_hash_order_clock_or_os_randomness() {
 #[test]
 fn hashed_enums_number_their_variants() {
     // The `Hash` of another type reads the discriminants of these.
-    let hashed_elsewhere = ["Request", "Body", "MessageKind"];
+    let hashed_elsewhere = ["Request", "FileKind", "Body", "MessageKind"];
     let declaration = regex::Regex::new(r"(?ms)^((?:(?:#\[|// )[^\n]*\n)+)[^\n]*enum (\w+)[^\n]*\{\n(.*?)^\}").unwrap();
     let (mut violations, mut count) = (Vec::new(), 0);
     for source in sources().iter().filter(|it| !it.is_test() && matches!(it.module(), "raft" | "net" | "swarm")) {
         for (_, [attributes, name, body]) in declaration.captures_iter(&source.text).map(|found| found.extract()) {
             let has_own_hash = [" ", "<"].iter().any(|end| source.text.contains(&format!("Hash for {name}{end}")));
-            if attributes.contains("Hash") || has_own_hash || hashed_elsewhere.contains(&name) {
+            // The other types of the API go only into a digest that is never stored.
+            let is_hashed = (attributes.contains("Hash") || has_own_hash) && !source.path.starts_with("swarm/api");
+            if is_hashed || hashed_elsewhere.contains(&name) {
                 count += 1;
                 let ends = body.lines().filter(|line| line.ends_with(',') && !line.starts_with("     "));
                 let unnumbered = ends.filter(|line| !line.contains(" = ") && !line.starts_with("    //"));

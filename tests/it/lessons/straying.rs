@@ -237,7 +237,8 @@ fn swapped_ports_are_pointed_out() {
     assert_mentions(&student.enter("solution"), &["`again`", "docker run -d"]);
     student.enter("again");
     student.solve();
-    assert!(student.grade().steps[0].assisted);
+    // The step introduces its command, so its solution is free.
+    assert!(student.grade().steps[0].done && !student.grade().steps[0].assisted);
 }
 
 #[test]

@@ -266,7 +266,12 @@ fn every_fault_behind_quorum_loss_is_listed() {
     }
     check(
         "kill m2; kill m3; wait 5s; why leader",
-        &[fact!(leader, node = "m1"), fact!(leader_without_quorum, node = "m1"), both[0].clone(), both[1].clone()],
+        &[
+            fact!(stale_leader, node = "m1"),
+            fact!(leader_without_quorum, node = "m1"),
+            both[0].clone(),
+            both[1].clone(),
+        ],
     );
     check(
         "pause m1; wait 3s; why leader",

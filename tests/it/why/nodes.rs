@@ -336,23 +336,6 @@ fn a_node_that_tried_unreachable_managers_names_their_fault() {
 }
 
 #[test]
-fn a_check_written_before_hosts_were_grouped_still_matches() {
-    for (hosts, phrase) in [("m2 m3", "boot m2; boot m3"), ("w1 w2 w3", "w2 is powered off")] {
-        let sandbox = crate::support::sandbox::Sandbox::empty("why-ungrouped");
-        let scenario = format!(
-            "format = 1
-name = 'old'
-duration = '2m'
-cluster = {{ managers = 3, workers = 3 }}
-step = [{{ name = 'ask', at = '0s', run = 'kill {hosts}; wait 1m; why' }}]
-output = [{{ step = 'ask', contains = '{phrase}' }}]"
-        );
-        sandbox.write("old.toml", &scenario);
-        sandbox.ok("run old.toml", "");
-    }
-}
-
-#[test]
 fn a_node_that_is_back_is_traced_to_its_repair() {
     for (start, end) in [("kill w1", "boot w1"), ("pause w1", "resume w1"), ("partition w1", "heal")] {
         let mut lab = WhyHarness::swarm(0, 1, 1);

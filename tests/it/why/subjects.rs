@@ -31,7 +31,7 @@ fn fault_names_the_host_it_was_typed_on() {
             (
                 "w1 --at 64s",
                 &[
-                    because(fault("link m1 w1 down")).and(!fact!(typed_on)),
+                    because(fact!(flap, a = "m1", b = "w1")).and(!fact!(typed_on)),
                     because(fault("link m1 w1 flap=15s").typed_on("m1")),
                 ],
             ),

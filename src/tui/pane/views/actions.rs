@@ -233,7 +233,7 @@ impl ViewPane {
             _ if self.selected().and_then(DiagramSubject::of).is_some() => {
                 [(Action::Faults, t!(footer_actions)), (Action::Open, t!(ui_hint_open))]
             }
-            CLUSTER | SCHEDULER => [(Action::Faults, t!(ui_key_fault)), (Action::Open, t!(ui_hint_open))],
+            CLUSTER | SCHEDULER => [(Action::Faults, t!(footer_fault)), (Action::Open, t!(ui_hint_open))],
             TIME => [(Action::Go, t!(ui_key_go)), (Action::Fork, t!(ui_key_fork))],
             _ => [(Action::StepOn, t!(ui_hint_step)), (Action::Open, t!(ui_hint_open))],
         });

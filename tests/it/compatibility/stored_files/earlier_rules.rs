@@ -165,9 +165,9 @@ fn assert_grades_need_rules(release: &str, model: &str) {
 }
 
 #[test]
-fn an_attempt_that_ends_in_an_unmatched_answer_of_why_gets_a_remark() {
+fn an_attempt_that_ends_in_an_unmatched_answer_of_why_gets_no_grade() {
     let grade = attempts("f999f1b", "remark").grades("old-answer-unfinished.rec").remove(0);
-    assert!(grade["remarks"].to_string().contains("`why`"), "{grade}");
+    assert!(grade["state"] == "unknown" && grade["reason"].as_str().unwrap().contains("\"Down\""), "{grade}");
 }
 
 /// A copy would pass in place of the attempt that its name promises, and leave that rule without a test.
