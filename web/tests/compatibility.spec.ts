@@ -1,7 +1,7 @@
 // Labs and links that the site of each release stored still open.
 
 import type { Page } from "@playwright/test";
-import { click, expect, fixture, openSandbox, paused, restoreStorage, run, shows, test } from "./support";
+import { click, continueAs, expect, fixture, openSandbox, paused, restoreStorage, run, shows, test } from "./support";
 
 async function expectSandboxState(page: Page, service = "kept") {
   await run(page, `docker service inspect ${service} --format 'kept={{.Spec.Mode.Replicated.Replicas}} replicas'`);
@@ -24,6 +24,7 @@ test("the stored lesson resumes", async ({ page }) => {
   await restoreStorage(page);
   await expect(page.locator("#lessons a").nth(2)).toContainText("In progress");
   await page.locator("#saved a").last().click();
+  await continueAs(page, "s1");
   await paused(page);
   await expect(page.locator(".lesson-head")).toContainText("Lesson 3 · Step");
   await shows(page, "docker node ls");
@@ -40,6 +41,7 @@ test("the three labs of dde44de are listed, and open with their state", async ({
   await expect(labs).toContainText(["Sandbox", "Incident", "Recovering from quorum loss"]);
 
   await page.locator("#lessons a", { hasText: "In progress" }).click();
+  await continueAs(page, "s1");
   await paused(page);
   await expect(page.locator(".lesson-head")).toContainText("Lesson 9 · Step 3");
   await expect(page.locator(".student")).toHaveText("s1");

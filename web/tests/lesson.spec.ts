@@ -4,6 +4,7 @@ import type { Page } from "@playwright/test";
 import { panel, press, study } from "./student";
 import {
   click,
+  continueAs,
   downloaded,
   expect,
   gradeOf,
@@ -60,6 +61,7 @@ test("a finished lesson survives a branch, a forgotten tab and a restart", async
   await study(page, { steps: 1 });
   const forgotten = await context.newPage();
   await forgotten.goto("#lesson=1");
+  await continueAs(forgotten, "s1");
   await paused(forgotten);
   await study(page);
   const finished = await grade(page, () => click(page, "Download the file to hand in"));
@@ -97,6 +99,7 @@ test("a solution that is shown in one tab marks the challenge in the other", asy
   await paused(page);
   const other = await context.newPage();
   await other.goto("#lesson=1");
+  await continueAs(other, "s1");
   await study(other);
   await page.evaluate(() => dispatchEvent(new Event("focus")));
   await run(page, "docker service create --name shop --replicas 2 --publish 8020:80 nginx:1.25");

@@ -5,6 +5,7 @@ import { basename } from "node:path";
 import type { Page } from "@playwright/test";
 import {
   click,
+  continueAs,
   downloaded,
   expect,
   expectNoViolations,
@@ -52,7 +53,11 @@ const withFields = (fields: object) => (text: string) => JSON.stringify({ ...JSO
 
 test.describe("with a pass and a worse branch", () => {
   test.use({ viewport: SMALL_LAPTOP });
-  test.beforeEach(({ page }) => restoreStorage(page, "f45fd38"));
+  test.beforeEach(async ({ page }) => {
+    await restoreStorage(page, "f45fd38");
+    await click(page, "Student: s1");
+    await continueAs(page, "s1");
+  });
 
   test("Download, save and the start page all hand in the pass", async ({ page }) => {
     await open(page, `#lab=${PASS}`);
@@ -121,7 +126,8 @@ test.describe("with a pass and a worse branch", () => {
     await paused(page);
     expect(gradeOf(await download(page))).toMatchObject({ student: "s2", points: "0" });
     await home(page);
-    await expect(attempt(page)).toHaveCount(2);
+    await expect(attempt(page)).toHaveCount(1);
+    await expect(page.locator(".other-student")).toContainText("Scheduling and scaling");
   });
 
   test("the versions of an attempt share a row, and each can be opened or deleted", async ({ page }) => {

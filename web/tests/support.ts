@@ -70,6 +70,12 @@ export const prompt = (page: Page) => page.locator("#prompt");
 export const shows = (page: Page, text: string | RegExp) => expect(screen(page)).toContainText(text);
 export const click = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 
+/** Accepts the id that a new visit suggests. */
+export async function continueAs(page: Page, student: string) {
+  await expect(page.getByRole("textbox", { name: "Student id" })).toHaveValue(student);
+  await click(page, "Continue");
+}
+
 /** Clicks a button of the toolbar, which is in a menu on a narrow screen. */
 export async function tool(page: Page, name: string) {
   if (await page.getByRole("button", { name: "Menu" }).isVisible()) await click(page, "Menu");
