@@ -422,8 +422,12 @@ impl StepEvaluator {
     pub(super) fn missing_phrases(&self, session: &Session) -> Vec<String> {
         let view = self.plain_view(session);
         let exact = StepView { counted: Some(&self.counted), ..view };
+        // Under earlier rules, `missed_why` decides about an answer of `why`.
+        let covers_why = session.world().env.rules.why_has_one_answer;
+        let is_covered =
+            |command: &CompletedCommand| command.has_own_prose && (covers_why || command.program() != "why");
         let holds_with = |assumes: &dyn Fn(&str) -> bool| {
-            let assumes = |command: &CompletedCommand, phrase: &str| command.has_own_prose && assumes(phrase);
+            let assumes = |command: &CompletedCommand, phrase: &str| is_covered(command) && assumes(phrase);
             self.check.condition().judge(&StepView { assumes_printed: Some(&assumes), ..exact }) == Verdict::True
         };
         let asked = RefCell::new(BTreeSet::new());

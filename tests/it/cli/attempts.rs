@@ -85,6 +85,12 @@ fn the_start_menu_resumes_an_attempt_and_its_last_screen_names_the_file() {
         let terminal = screen(&sandbox, "");
         terminal.wait_for_text("Continue the course: lesson 1, More replicas");
         terminal.send(keys);
+        // A script leaves no id to suggest, but a chosen attempt has one.
+        match name {
+            "first" => terminal.answer_id("s1"),
+            "saved" => terminal.continue_as("s1"),
+            _ => {}
+        }
         terminal.wait_for_text("Ask for three");
         terminal.send("docker service scale web=3\r");
         terminal.wait_for_text("Three run");

@@ -78,7 +78,7 @@ fn only_an_attempt_without_an_id_is_announced_as_practice() {
 
 #[test]
 #[ignore = "slow"]
-fn the_missing_id_is_mentioned_once_in_a_sitting() {
+fn the_missing_id_is_mentioned_only_on_the_first_and_the_last_screen() {
     let sandbox = Sandbox::empty("marks-id-once");
     let whole = std::fs::read_to_string(root().join("tests/cases/classroom/copied-9.txt")).unwrap();
     let (start, rest) = whole.split_at(whole.find("docker").unwrap());
@@ -86,6 +86,6 @@ fn the_missing_id_is_mentioned_once_in_a_sitting() {
         let output = sandbox.run(arguments, input);
         let text = Vec::from_iter((output.stdout + &output.stderr).split_whitespace()).join(" ");
         assert_eq!(text.contains("Lesson 9 is complete"), input != start, "{text}");
-        assert_eq!(text.matches("student id").count(), 1, "{text}");
+        assert_eq!(text.matches("student id").count(), 1 + usize::from(input == whole), "{text}");
     }
 }

@@ -63,7 +63,10 @@ fn graded(course: &Course, timeline: &Timeline) -> Value {
 #[test]
 #[ignore = "slow"]
 fn commands_that_were_taken_back_stay_in_the_recording() {
-    let course = course();
+    // With full guidance, a solution counts as assistance.
+    let mut files = sources();
+    files.values_mut().for_each(|text| *text = text.replace("guidance = \"fading\"\n", ""));
+    let course = Course::read("lessons", &files).0;
     let (mut timeline, mut presenter) = student_at(&course, "s1", 8);
     let odd = "echo 'a; kill m1' %41% | cat";
     for line in ["docker swarm leave --force", "again", "docker service rm web", odd, "solution", "undo"] {

@@ -26,8 +26,8 @@ fn differences_from_an_old_release_are_graded_with_a_remark() {
     let grades = sandbox.grades("old");
     assert_eq!(column(&grades, "points"), json!([79, 79, 79, 79]));
     // The model and the image catalogue have changed since 0.1.0, and the four histories are identical. The last file
-    // also lacks its fingerprint.
-    assert_eq!(grades.iter().map(|grade| grade["remarks"].as_array().unwrap().len()).collect::<Vec<_>>(), [3, 3, 3, 4]);
+    // also lacks its fingerprint. Only the first, whose model is unknown, does not run under earlier rules.
+    assert_eq!(grades.iter().map(|grade| grade["remarks"].as_array().unwrap().len()).collect::<Vec<_>>(), [3, 4, 4, 5]);
 }
 
 #[test]

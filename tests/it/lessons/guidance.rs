@@ -126,7 +126,7 @@ fn a_file_without_an_id_comes_with_a_warning() {
 #[test]
 #[cfg(unix)]
 #[ignore = "slow"]
-fn a_student_at_a_terminal_is_asked_for_an_id_once() {
+fn a_student_at_a_terminal_types_their_id_once_and_then_confirms_it() {
     for id in ["s17", ""] {
         let home = scratch_folder(&format!("asked-once-{id}"));
         for lesson in ["1", "2"] {
@@ -137,6 +137,8 @@ fn a_student_at_a_terminal_is_asked_for_an_id_once() {
             );
             if lesson == "1" {
                 terminal.answer_id(id);
+            } else if !id.is_empty() {
+                terminal.continue_as(id);
             }
             terminal.wait_for_text("Press Enter");
             terminal.send("next\r");
@@ -147,7 +149,8 @@ fn a_student_at_a_terminal_is_asked_for_an_id_once() {
         }
         if !id.is_empty() {
             let terminal = crate::support::terminal::Pty::start_in(&home, &home, &["incident", "--record", "i.rec"]);
-            terminal.wait_for_text("s17");
+            terminal.continue_as(id);
+            terminal.wait_for_text("s17: ");
             terminal.send("echo $((6 * 700))\r");
             terminal.wait_for_text("4200");
             terminal.exit_with("\x04");

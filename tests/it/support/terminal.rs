@@ -40,6 +40,12 @@ impl Pty {
         self.send(&format!("{id}\r"));
     }
 
+    /// Accepts the id that a run suggests.
+    pub fn continue_as(&self, id: &str) {
+        self.wait_for_text(&format!("as {id}?"));
+        self.send("\r");
+    }
+
     pub fn shell(home: &Path, args: &[&str]) -> Self {
         let mut shell_args = vec!["shell"];
         shell_args.extend(args);

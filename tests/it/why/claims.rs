@@ -75,9 +75,7 @@ fn check_control_plane(state: &State, lab: &WhyHarness, answer: &Explanation, fl
         flags.push("something is failing".into());
     }
     let leader = lab.untraced().session.diagnose("leader").unwrap();
-    if fact(&leader, "cause_quorum_lost").is_some()
-        && fact(&leader, "leader").is_some() != fact(&leader, "stale_leader").is_some()
-    {
+    if fact(&leader, "cause_quorum_lost").is_some() && fact(&leader, "leader").is_some() {
         flags.push(format!("a leader has no quorum:\n{leader}"));
     }
     let holds = fact(&lab.untraced().session.diagnose("quorum").unwrap(), "cause_quorum_holds");

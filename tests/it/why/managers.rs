@@ -275,7 +275,7 @@ fn every_fault_behind_quorum_loss_is_listed() {
     );
     check(
         "pause m1; wait 3s; why leader",
-        &[fact!(leader, node = "m1"), fact!(leader_halted_unnoticed, node = "m1"), fault("pause m1")],
+        &[fact!(stale_leader, node = "m1"), fact!(leader_halted_unnoticed, node = "m1"), fault("pause m1")],
     );
     check(
         "kill m2; kill m3; pause m1; wait 3s; why leader",

@@ -327,8 +327,8 @@ fn the_list_names_the_file_that_has_the_best_result() {
 fn an_export_names_a_better_attempt_without_an_id() {
     let sandbox = Sandbox::empty("hand-in-without-id");
     let first_step: String = lesson_5().split_inclusive('\n').take(5).collect();
+    sandbox.ok("learn 5 --plain", &lesson_5());
     sandbox.ok(LESSON_5, &first_step);
-    sandbox.ok("learn 5 --plain --anew", &lesson_5());
     let result = sandbox.run("learn 5 --export e.rec", "");
     let output = result.stdout + &result.stderr;
     assert!(output.contains("12 of 58") && output.contains("58 of 58"), "{output}");

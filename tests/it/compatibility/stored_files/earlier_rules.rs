@@ -160,14 +160,17 @@ fn assert_grades_need_rules(release: &str, model: &str) {
         let (name, expected) = line.split_once(',').unwrap();
         assert_eq!(grade(&sandbox, name), expected, "{name}");
         sandbox.edit(&format!("{name}.rec"), &format!("model = \"{model}\""), &format!("model = \"{MODEL}.1\""));
-        assert!(grade(&sandbox, name).starts_with("open"), "{name}");
+        // A check for a phrase that `why` no longer prints gives no grade at all.
+        let quotes_why = ["why-has-one-answer", "old-answer", "old-answer-unfinished"].contains(&name);
+        let state = grade(&sandbox, name);
+        assert!(state.starts_with("open") || (quotes_why && state.starts_with("unknown")), "{name}: {state}");
     }
 }
 
 #[test]
-fn an_attempt_that_ends_in_an_unmatched_answer_of_why_gets_no_grade() {
+fn an_attempt_that_ends_in_an_unmatched_answer_of_why_gets_a_remark() {
     let grade = attempts("f999f1b", "remark").grades("old-answer-unfinished.rec").remove(0);
-    assert!(grade["state"] == "unknown" && grade["reason"].as_str().unwrap().contains("\"Down\""), "{grade}");
+    assert!(grade["remarks"].to_string().contains("`why`"), "{grade}");
 }
 
 /// A copy would pass in place of the attempt that its name promises, and leave that rule without a test.
