@@ -125,7 +125,7 @@ pub struct Grade {
     pub most: u32,
     /// The result of each step.
     pub steps: Vec<StepGrade>,
-    /// The fingerprint of the replay. It is equal for recordings with the same seed, inputs and timing.
+    /// The fingerprint of the replay. It does not cover what a request contains.
     pub fingerprint: Option<Fingerprint>,
 }
 

@@ -3,6 +3,7 @@
 use super::activity::{Activity, activity};
 use super::trials::StepTrials;
 use super::{Challenges, Grade, Outcome, PartialCredit, score};
+use crate::engine::Fingerprint;
 use crate::engine::work;
 use crate::i18n::{Locale, Text, t};
 use crate::lesson::attempt::archived_texts;
@@ -20,7 +21,6 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Attempt {
-    /// The grade.
     pub grade: Grade,
     /// The name of the file, without its extension.
     pub file: String,
@@ -48,6 +48,8 @@ pub struct Attempt {
     pub(super) is_own: bool,
     /// It stands for a student on the roster who has no recording.
     pub(super) is_missing: bool,
+    /// Tells apart runs with one fingerprint, such as two that deploy different images. No report holds it.
+    pub(super) request_digest: Option<Fingerprint>,
     /// What the student did in each step.
     pub(super) activity: Vec<Activity>,
     /// `None` unless it is a graded recording of a lesson.
@@ -75,6 +77,7 @@ impl From<Grade> for Attempt {
             submitter: None,
             is_own: false,
             is_missing: false,
+            request_digest: None,
             activity: Vec::new(),
             challenges: None,
             trials: Vec::new(),
@@ -289,6 +292,7 @@ impl<'a> Grader<'a> {
             activity,
             trials,
             partial_credit: PartialCredit::of(&restored.flow),
+            request_digest: Some(restored.session.request_digest()),
             ..grade.into()
         })
     }

@@ -47,6 +47,7 @@ impl Attempt {
     pub(super) fn is_same_run(&self, other: &Self) -> bool {
         self.grade.fingerprint.is_some()
             && (&self.grade.lesson, self.grade.fingerprint) == (&other.grade.lesson, other.grade.fingerprint)
+            && self.request_digest == other.request_digest
     }
 }
 

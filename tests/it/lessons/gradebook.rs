@@ -171,3 +171,14 @@ fn students_with_a_shared_seed_are_not_taken_for_duplicates() {
     assert_eq!(sandbox.read("s.csv").lines().nth(1), Some("'=bob,0,0,,,,unreadable"));
     assert_eq!(sandbox.run("grade c --students c/ann.rec", "").status, Some(2));
 }
+
+#[test]
+#[ignore = "slow"]
+fn attempts_that_differ_only_in_a_request_are_no_duplicates() {
+    let labelled =
+        |value: &str| WRONG_GUESS.replace("scale web=3", &format!("update --replicas 3 --label-add a={value} web"));
+    let sandbox = class_of("class-requests", &[("s1", "s1", &labelled("1")), ("s1", "s1-2", &labelled("2"))]);
+    let grades = sandbox.grades("c");
+    assert_eq!(grades[0]["fingerprint"], grades[1]["fingerprint"]);
+    assert_eq!(column(&grades, "duplicate_of"), json!([null, null]));
+}
