@@ -169,8 +169,9 @@ pub(crate) struct Rules {
     pub running_commands_count: bool,
     /// A condition on `files` gets the content of a withheld file, and not its placeholder.
     pub conditions_read_withheld_files: bool,
-    /// A Docker command with a global flag, such as `--context`, counts for the damage in an incident.
-    pub global_flags_count: bool,
+    /// The damage in an incident follows from parsed flags: a command with `--context` counts, and no flag's value is
+    /// taken for the service.
+    pub damage_follows_flags: bool,
 }
 
 impl Default for Rules {
@@ -259,7 +260,7 @@ impl Rules {
         joining_managers_count: true,
         running_commands_count: true,
         conditions_read_withheld_files: true,
-        global_flags_count: true,
+        damage_follows_flags: true,
     };
 
     const MODEL_1_12: Self = Self::CURRENT.before_model_1_13();
@@ -370,7 +371,7 @@ impl Rules {
             joining_managers_count: false,
             running_commands_count: false,
             conditions_read_withheld_files: false,
-            global_flags_count: false,
+            damage_follows_flags: false,
             ..self
         }
     }

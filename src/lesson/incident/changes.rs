@@ -49,6 +49,8 @@ struct Names {
     containers: Vec<(String, String)>,
     /// Each node as (id, host).
     nodes: Vec<(String, String)>,
+    /// See [`Rules::damage_follows_flags`](crate::swarm::rules::Rules::damage_follows_flags).
+    follows_flags: bool,
 }
 
 /// The name for a word that is a name or the start of an id.
@@ -74,6 +76,7 @@ impl Names {
                 .filter(is_own)
                 .collect(),
             nodes: nodes.iter().map(|it| (it.id.to_string(), it.name.to_string())).collect(),
+            follows_flags: follows_flags(start),
         }
     }
 
@@ -92,6 +95,10 @@ impl Names {
             }
             Effect::Administer { .. } => vec![Target::Host(command.host.to_string())],
             _ if !command.changed => Vec::new(),
+            Effect::UpdateService { .. } if !self.follows_flags => {
+                let last_name = command.words.iter().rev().find_map(|word| resolve(&self.services, word));
+                Vec::from_iter(last_name.map(Target::Service))
+            }
             Effect::UpdateService { service, .. } | Effect::RollBack(service) => {
                 services(&self.services, from_ref(service))
             }
@@ -123,12 +130,16 @@ impl Names {
     }
 }
 
+fn follows_flags(session: &Session) -> bool {
+    session.world().env.rules.damage_follows_flags
+}
+
 /// The commands since `start` that count for the damage.
 pub(super) fn counted_commands<'a>(
     start: &Session,
     session: &'a Session,
 ) -> impl Iterator<Item = &'a CompletedCommand> {
-    let counts_all = session.world().env.rules.global_flags_count;
+    let counts_all = follows_flags(session);
     let has_global_flag = |command: &CompletedCommand| {
         command.program() == "docker" && command.words.get(1).is_some_and(|word| word.starts_with('-'))
     };

@@ -5,7 +5,7 @@ use crate::support::sandbox::Sandbox;
 use crate::support::{root, sample};
 use swarmlab::internals::i18n::Locale;
 use swarmlab::internals::lesson::incident::Exercise;
-use swarmlab::internals::session::Recording;
+use swarmlab::internals::session::{MODEL, Recording};
 
 /// Tries every common repair on every host and service, and submits without a diagnosis.
 const BLANKET_REPAIR: &str = include_str!("blanket-repair.txt");
@@ -46,6 +46,25 @@ fn blanket_changes_cancel_a_repair_even_with_the_right_diagnosis() {
         student.say(&script);
         assert_eq!(result(&student.submit()), (Outcome::Open, 50), "{script}");
     }
+}
+
+#[test]
+#[ignore = "slow"]
+fn damage_follows_parsed_flags_except_in_earlier_attempts() {
+    let mut student = Student::with_cause("label-removed");
+    student.repair();
+    student.name_causes();
+    let points = |line: &str| {
+        let mut student = student.clone();
+        student.run(line);
+        let now = student.submit().grade.points;
+        let earlier = student.recording().replace(&format!("model = \"{MODEL}\""), "model = \"1.12\"");
+        (now, super::grade(&student.sources, &earlier).grade.points)
+    };
+    let (now, earlier) = points("docker --context default service update -d --force API");
+    assert!(now < earlier, "{now}, {earlier}");
+    let (now, earlier) = points("docker service update -d DB --label-add API");
+    assert!(now > earlier, "{now}, {earlier}");
 }
 
 #[test]
