@@ -16,7 +16,7 @@ macro_rules! expose {
     };
 }
 
-expose!(crate: docker, drill, i18n, lesson, net, observe, predicate, raft, report, session, shell, swarm, tui);
+expose!(crate: docker, drill, i18n, lesson, net, observe, predicate, raft, report, session, shell, swarm, tui, wrap);
 
 // These modules are part of the API, so they can re-export their internals only within the crate.
 pub mod engine {

@@ -54,8 +54,6 @@ pub use guide::Guide;
 pub(crate) use input::option_index;
 pub use line::Line;
 pub use notice::Notice;
-#[cfg(feature = "internals")]
-pub use presenter::wrap;
 pub use presenter::{IDLE_ADVANCE, InputResult, LessonPresenter, letter};
 pub(crate) use presenter::{OpenTrial, PANEL_WIDTH, Panel, TrialInput, is_hidden_output};
 pub use replay::{Claim, Follower};

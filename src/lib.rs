@@ -43,6 +43,7 @@ mod confidential;
 mod docker;
 mod drill;
 mod embedded;
+mod encoding;
 pub mod engine;
 mod i18n;
 #[cfg(feature = "internals")]

@@ -1,5 +1,6 @@
-//! HTML pages and JUnit files, rendered from templates that escape every value.
+//! HTML pages, JUnit files and CSV, in which every value is escaped.
 
+pub(crate) mod csv;
 pub(crate) mod junit;
 
 use crate::i18n::Locale;

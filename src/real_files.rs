@@ -1,8 +1,10 @@
 //! Reads real files and folders within a size limit. Errors are worded to follow the file's name.
 
+use crate::encoding;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::scenario::{MAX_FILES, MAX_TRACE_BYTES};
 use crate::session::folder::{FOLDER_BYTES, Item, Listing};
+use std::borrow::Cow;
 use std::fs::DirEntry;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -23,6 +25,11 @@ pub fn read(path: &Path, limit: u64) -> Result<Vec<u8>, String> {
 }
 
 pub fn read_text(path: &Path, limit: u64) -> Result<String, String> {
+    encoding::decode(&read(path, limit)?).map(Cow::into_owned)
+}
+
+/// Reads a file whose bytes must stay as they are, because a host receives them or a stored digest covers them.
+pub fn read_verbatim(path: &Path, limit: u64) -> Result<String, String> {
     String::from_utf8(read(path, limit)?).map_err(|error| {
         format!("is not valid UTF-8 (at byte {}); save it with UTF-8 encoding", error.utf8_error().valid_up_to())
     })
@@ -89,7 +96,7 @@ impl ScenarioFolder {
     pub fn files(&self, name: &str) -> Result<Vec<(String, String)>, String> {
         let path = self.resolve(name)?;
         if !path.is_dir() {
-            return Ok(vec![(String::new(), read_text(&path, SCENARIO_FILE_BYTES)?)]);
+            return Ok(vec![(String::new(), read_verbatim(&path, SCENARIO_FILE_BYTES)?)]);
         }
         read_all(&path)?
             .into_iter()

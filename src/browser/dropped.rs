@@ -3,6 +3,7 @@
 //! A page reads files asynchronously, so it repeats its request with what the last reply wanted, until nothing is
 //! missing. It thereby never opens a folder of dependencies.
 
+use crate::encoding;
 use crate::i18n::Locale;
 use crate::session::folder::git_config::CONFIG_FILE;
 use crate::session::folder::kinds::{self, Role};
@@ -162,5 +163,5 @@ fn stacks(selection: &Selection) -> Vec<(String, String)> {
         files.retain(|(path, content)| Role::of(path, content).is_some());
     }
     files.sort_by_key(|(path, _)| (!split(path).1.contains("stack"), path.matches('/').count(), path.len()));
-    files.into_iter().map(|(path, content)| (path.clone(), kinds::decode(content).into_owned())).collect()
+    files.into_iter().map(|(path, content)| (path.clone(), encoding::decode_lossy(content).into_owned())).collect()
 }

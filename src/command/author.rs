@@ -55,9 +55,8 @@ fn create(id: &str, text: &str, lang: Option<Locale>, is_confidential: bool) -> 
     let lesson = parse_lesson("lesson.toml", text).map_err(|errors| errors.render())?;
     let (root, index_path) = (Path::new(LESSONS), Path::new(LESSONS).join(COURSE));
     let mut index = match index_path.exists() {
-        true => {
-            read_text(&index_path, SCENARIO_FILE_BYTES).map_err(|error| format!("{}: {error}", index_path.display()))?
-        }
+        true => crate::real_files::read_verbatim(&index_path, SCENARIO_FILE_BYTES)
+            .map_err(|error| format!("{}: {error}", index_path.display()))?,
         false => format!("format = {FORMAT}\n"),
     };
     let mut folder = folder_of(&index, id)?;

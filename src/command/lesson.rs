@@ -1,9 +1,9 @@
 //! Finds and reads courses on disk, and validates them for `swarmlab check`.
 
 use super::check::lessons::Loaded;
-use super::read_text;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::lesson::{Claim, Course, FileErrors, Sources};
+use crate::real_files::read_verbatim;
 use crate::session::Recording;
 use std::path::{Path, PathBuf};
 
@@ -100,7 +100,7 @@ fn collect(course: &Path, folder: &Path, prefix: &str, sources: &mut Sources, un
                 collect(course, &path, &format!("{display_path}/"), sources, unreadable);
             }
         } else {
-            match read_text(&path, SCENARIO_FILE_BYTES) {
+            match read_verbatim(&path, SCENARIO_FILE_BYTES) {
                 Ok(text) => drop(sources.insert(display_path, text)),
                 Err(problem) if name.ends_with(".toml") && !name.starts_with('.') => {
                     unreadable.push((display_path, problem))

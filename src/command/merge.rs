@@ -82,7 +82,7 @@ fn read_parts(files: &[PathBuf]) -> Result<Vec<Vec<Part>>, String> {
     for path in files {
         let file = path.display().to_string();
         let text = read_text(path, MAX_SHARD_BYTES).map_err(|problem| format!("{file}: {problem}"))?;
-        let reports = match serde_json::from_str(text.trim_start_matches('\u{feff}')) {
+        let reports = match serde_json::from_str(&text) {
             Ok(Value::Array(several)) if !several.is_empty() => several,
             Ok(single) => vec![single],
             Err(error) => return Err(format!("{file}: invalid JSON: {error}; pass the files that --json wrote")),

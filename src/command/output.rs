@@ -5,6 +5,7 @@
 
 use super::input::real_path;
 use super::saving;
+use crate::encoding;
 use crate::i18n::{Text, t};
 use crate::real_files::read;
 use crate::scenario;
@@ -55,7 +56,7 @@ fn head(path: &Path) -> Option<String> {
     let mut bytes = Vec::new();
     // An unreadable file has an empty head, which matches no kind of ours.
     let _ = std::fs::File::open(path).and_then(|file| file.take(HEAD_BYTES).read_to_end(&mut bytes));
-    Some(String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').to_owned())
+    Some(encoding::decode_lossy(&bytes).into_owned())
 }
 
 /// Copies a file to the first backup name that is free or holds nothing more than the file does.

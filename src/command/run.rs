@@ -26,7 +26,7 @@ fn try_run(args: &RunArgs) -> Option<u8> {
     let (mut summaries, mut json) = (Vec::new(), Vec::new());
     for plan in &plans {
         let seconds = |nanos: i64| (nanos / 1_000_000_000) as usize;
-        let mut progress = Progress::of_run(&plan.name, seconds(plan.duration.as_nanos()), args.test.quiet);
+        let progress = Progress::of_run(&plan.name, seconds(plan.duration.as_nanos()), args.test.quiet);
         // Only the full reports show the trace, and it does not change the run.
         let trace = !args.test.quiet || destinations.json.is_some() || args.trace.is_some();
         let options = RunOptions { seed: args.seed, trace, ..RunOptions::default() };

@@ -35,7 +35,7 @@ pub fn is_scenario(path: &Path) -> bool {
 
 /// Whether a text is a recording, even a damaged one.
 fn is_recording(text: &str) -> bool {
-    text.trim_start_matches('\u{feff}').trim_start().starts_with(RECORDING_HEAD) || Recording::parse(text).is_ok()
+    text.trim_start().starts_with(RECORDING_HEAD) || Recording::parse(text).is_ok()
 }
 
 /// Whether a regular file is a recording. A pipe could be read only once.
@@ -49,7 +49,7 @@ fn has_yaml_name(path: &Path) -> bool {
 
 /// Whether a file is YAML. A scenario may have any name, and may contain a stack file in one of its steps.
 fn is_stack_file(path: &Path, text: &str) -> bool {
-    let mut lines = text.trim_start_matches('\u{feff}').lines();
+    let mut lines = text.lines();
     let has_services = lines.clone().any(|line| line.starts_with("services:"));
     let has_format = lines.any(|line| line.split_once('=').is_some_and(|(key, _)| key.trim() == "format"));
     (has_yaml_name(path) || has_services) && !has_format && !is_recording(text)
@@ -79,7 +79,7 @@ pub fn read_script(path: &Path) -> Result<String, String> {
     }
     let text = read_text(path, MAX_SHELL_BYTES as u64)?;
     // A script may have any name, and may write either kind of file in a here-document, so its start decides.
-    let mut lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    let mut lines = text.lines().map(str::trim);
     let first_line = lines.find(|line| !line.is_empty() && !line.starts_with('#')).unwrap_or_default();
     let starts_as_yaml =
         first_line.split_whitespace().next().is_some_and(|word| word == "---" || (word.ends_with(':') && word != ":"));

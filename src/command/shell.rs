@@ -16,6 +16,7 @@ use super::scenarios::read_script;
 use super::{locale, project, stdout};
 use crate::args::ShellArgs;
 use crate::docker::{PromptKind, TERMINAL};
+use crate::encoding;
 use crate::engine::{Duration, Time, limits};
 use crate::i18n::t;
 use crate::lesson::{LessonPresenter, OpenTrial};
@@ -37,8 +38,7 @@ pub fn shell(args: &ShellArgs) -> u8 {
     let script = match (&args.commands, &args.script) {
         (Some(commands), _) => Some(commands.clone()),
         (None, Some(path)) => match read_script(path) {
-            // Some editors start UTF-8 files with a byte order mark.
-            Ok(text) => Some(text.trim_start_matches(BYTE_ORDER_MARK).to_owned()),
+            Ok(text) => Some(text),
             Err(problem) => {
                 errln!("{}: {problem}", path.display());
                 return 2;
@@ -85,8 +85,6 @@ pub fn plain(timeline: Timeline, saver: &mut Saver) -> u8 {
 
 /// Virtual time after which an unwatched command that never finishes is interrupted with Ctrl-C.
 const COMMAND_LIMIT: Duration = Duration::from_minutes(30);
-
-const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// The shell's front end: connects a user or a script to a lab.
 struct ShellFrontend<'a> {
@@ -319,12 +317,11 @@ impl<'a> ShellFrontend<'a> {
                 limits::LINE_BYTES
             ));
         }
-        if number == 1 && line.starts_with(BYTE_ORDER_MARK.to_string().as_bytes()) {
-            line.drain(..BYTE_ORDER_MARK.len_utf8());
-        }
-        let text = String::from_utf8(line);
-        let at = |error: &std::string::FromUtf8Error| error.utf8_error().valid_up_to() + 1;
-        text.map(Some).map_err(|error| format!("line {number} is not valid UTF-8 (at byte {})", at(&error)))
+        let line = String::from_utf8(line).map_err(|error| {
+            format!("line {number} is not valid UTF-8 (at byte {})", error.utf8_error().valid_up_to() + 1)
+        })?;
+        // Only the first line can start with a byte order mark.
+        Ok(Some(if number == 1 { encoding::decode_lossy(line.as_bytes()).into_owned() } else { line }))
     }
 
     fn status(&self) -> u8 {

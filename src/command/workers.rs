@@ -5,12 +5,14 @@
 mod progress;
 
 pub use progress::Progress;
+use rayon::ThreadPoolBuilder;
+use rayon::iter::{ParallelBridge, ParallelIterator};
 use signal_hook::{consts::SIGINT, flag};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;
 use std::panic::{self, AssertUnwindSafe};
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Once, mpsc};
 
 /// The exit status after Ctrl-C.
@@ -66,22 +68,15 @@ impl Workers {
         work: &(dyn Fn(u64) -> T + Sync),
         collect: &mut dyn FnMut(u64, Result<T, String>) -> Next,
     ) -> Result<(), String> {
-        let started = &AtomicUsize::new(0);
-        std::thread::scope(|scope| {
+        let pool = ThreadPoolBuilder::new().num_threads(self.threads.min(seeds.len().max(1))).stack_size(STACK_BYTES);
+        let pool = pool.build().map_err(|error| format!("cannot start a worker thread: {error}"))?;
+        pool.in_place_scope(|scope| {
             let (sender, receiver) = mpsc::channel();
-            for sender in std::iter::repeat_n(sender, self.threads.min(seeds.len())) {
-                let worker = move || {
-                    while !self.interrupted() {
-                        let index = started.fetch_add(1, Ordering::Relaxed);
-                        let Some(&seed) = seeds.get(index) else { break };
-                        if sender.send((index, catch_panic(|| work(seed)))).is_err() {
-                            break;
-                        }
-                    }
-                };
-                let spawned = std::thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, worker);
-                spawned.map_err(|error| format!("cannot start a worker thread: {error}"))?;
-            }
+            // The bridge starts the seeds in order, so few results wait. Once the receiver is gone, no more start.
+            let jobs = seeds.iter().enumerate().take_while(|_| !self.interrupted()).par_bridge();
+            scope.spawn(move |_| {
+                _ = jobs.try_for_each(|(index, &seed)| sender.send((index, catch_panic(|| work(seed)))));
+            });
             let mut progress = Progress::new(label, seeds.len(), self.quiet, self.counts_runs);
             let (mut waiting, mut delivered) = (BTreeMap::new(), 0);
             for (index, result) in receiver {

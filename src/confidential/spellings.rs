@@ -1,12 +1,10 @@
 //! The forms in which a value can appear in a report.
 
+use crate::encoding::percent_encode;
 use crate::markup::{escape, escape_markdown};
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use percent_encoding::percent_decode_str;
 use std::collections::BTreeSet;
-
-/// What RFC 3986 escapes in a part of a URL.
-const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// The value as a program reads it, as a command or Docker quotes it, and as each format of a report escapes that.
 pub(super) fn of(value: &str) -> BTreeSet<String> {
@@ -27,7 +25,7 @@ fn quoted(text: &str) -> Vec<String> {
         // A failed check quotes the JSON that a step has printed.
         json(&go_json),
         go_json,
-        utf8_percent_encode(text, RESERVED).to_string(),
+        percent_encode(text),
     ];
     forms.extend((0..3).map(|offset| base64(text, offset)));
     forms

@@ -30,7 +30,7 @@ pub use interpolate::{Variables, interpolate};
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-pub use yaml::{Document, parse, utf16};
+pub use yaml::{Document, parse};
 
 /// A top-level section: definitions by name.
 pub type Section = BTreeMap<String, Map<String, Value>>;

@@ -2,6 +2,7 @@
 
 use super::stack::Service;
 use super::{Options, ReadFile};
+use crate::encoding;
 use crate::scenario::{HostRole, HostSpec, Override, Scenario, built_in_images};
 use crate::swarm::daemon::image::Catalogue;
 use crate::swarm::scheduler::Constraint;
@@ -306,9 +307,7 @@ impl Cluster {
 
     pub fn read(path: &str, read: ReadFile) -> Result<Self, String> {
         let bytes = read(path).map_err(|problem| format!("{path}: {problem}"))?;
-        let text = crate::docker::compose::utf16(&bytes).ok().flatten().or_else(|| String::from_utf8(bytes).ok());
-        let text = text.ok_or_else(|| format!("{path}: is not valid UTF-8; save it as UTF-8"))?;
-        let text = text.trim_start_matches('\u{feff}');
+        let text = &*encoding::decode(&bytes).map_err(|problem| format!("{path}: {problem}"))?;
         if path.ends_with(".json") || text.trim_start().trim_start_matches('[').trim_start().starts_with(['{', ']']) {
             let help = "create the file with `docker node inspect $(docker node ls -q)`";
             let (toml, assumptions, real_names) =

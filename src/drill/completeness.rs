@@ -2,6 +2,7 @@
 
 use super::data::last_name;
 use crate::docker::compose;
+use crate::encoding;
 use serde_json::Value;
 
 /// Keys of a service that only Docker Compose accepts or acts on.
@@ -10,9 +11,9 @@ const COMPOSE_KEYS: [&str; 5] = ["build", "develop", "extends", "mem_limit", "pr
 /// Why a file is not a complete stack. A file that is meant as one but has a mistake is not skipped.
 pub(crate) fn reason_to_skip(path: &str, content: &[u8]) -> Option<String> {
     let Ok(document) = compose::parse(path, content) else {
-        let text = String::from_utf8_lossy(content);
+        let text = encoding::decode_lossy(content);
         let is_template = text.contains("{%") || text.contains("{{-");
-        let has_services = text.lines().any(|line| line.trim_start_matches('\u{feff}').starts_with("services:"));
+        let has_services = text.lines().any(|line| line.starts_with("services:"));
         return match (is_template, has_services) {
             (true, _) => Some("it is a template".into()),
             (false, has_services) => (!has_services).then(|| "it has no services".into()),

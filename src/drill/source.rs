@@ -5,6 +5,7 @@ use super::redact::{self, Reference, References};
 use super::stack::Loader;
 use crate::docker::compose::syntax::{ROOT, Tree};
 use crate::docker::compose::{self, LoadContext, LoadError, Project};
+use crate::encoding;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 
@@ -82,9 +83,11 @@ impl Loader<'_> {
             let bytes = (self.read)(path).map_err(|problem| format!("{path}: {problem}"))?;
             let document = compose::parse(path, &bytes)
                 .map_err(|problem| format!("{path}: {}", redact::conceal_in_error(&problem, &bytes)))?;
-            let decoded = compose::utf16(&bytes).ok().flatten();
-            let is_utf8 = decoded.is_none();
-            let text = decoded.unwrap_or_else(|| String::from_utf8_lossy(&bytes).into_owned());
+            // A patch must match the file's bytes, so a file in UTF-8 keeps its byte order mark.
+            let (text, is_utf8) = match str::from_utf8(&bytes) {
+                Ok(text) => (text.to_owned(), true),
+                Err(_) => (encoding::decode_lossy(&bytes).into_owned(), false),
+            };
             let (tree, config) = (Tree::parse(&text), document.config.clone().into());
             let file = File { path: path.clone(), text, is_utf8, tree, config };
             references.add(&file);

@@ -10,6 +10,7 @@ use super::source::Source;
 use super::stand_in::{Part, StandIn};
 use super::{Options, ReadFile, cluster, images};
 use crate::docker::compose::{self, Project, convert};
+use crate::encoding;
 use crate::observe::storage::MountUser;
 use crate::report::shell_word;
 use crate::scenario::built_in_images;
@@ -54,7 +55,7 @@ pub(super) struct Loader<'a> {
 
 /// A report is often public, so even the mention of a key is enough to replace a config.
 pub(super) fn may_hold_key(path: &str, content: &[u8]) -> bool {
-    kinds::holds_private_key(path, content) || kinds::decode(content).contains("PRIVATE KEY")
+    kinds::holds_private_key(path, content) || encoding::decode_lossy(content).contains("PRIVATE KEY")
 }
 
 /// What the services of a stack refer to.
@@ -200,7 +201,7 @@ impl<'a> Loader<'a> {
         project.services.values().for_each(|service| self.redactor.add_credentials(service));
         for (name, secret) in project.secrets.iter().filter(|(_, secret)| !secret.contains_key("external")) {
             let content = (self.read)(text(secret, "file")).unwrap_or_default();
-            self.redactor.values.add_file(name, &kinds::decode(&content));
+            self.redactor.values.add_file(name, &encoding::decode_lossy(&content));
         }
     }
 

@@ -5,13 +5,13 @@
 use super::heap::Heap;
 use super::time::Time;
 use super::wheel::Wheel;
+use std::cmp::Ordering;
 
 /// A pending event. It takes only 24 bytes, so it is cheap to move.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Entry {
-    /// When it is due.
     pub at: Time,
-    /// Its sequence number, which orders simultaneous events.
+    /// Unique in a kernel. It orders simultaneous events.
     pub sequence: u64,
     /// Index of its payload in the slab.
     pub slot: u32,
@@ -22,6 +22,20 @@ impl Entry {
     #[inline]
     pub(super) const fn order(&self) -> u128 {
         (key(self.at) as u128) << 64 | self.sequence as u128
+    }
+}
+
+impl Ord for Entry {
+    #[inline]
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.order().cmp(&other.order())
+    }
+}
+
+impl PartialOrd for Entry {
+    #[inline]
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
     }
 }
 
@@ -59,7 +73,7 @@ pub trait EventQueue: Clone {
 /// The queue implementation that a kernel uses. It affects only speed.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum QueueKind {
-    /// A 4-ary heap: the simpler one.
+    /// A binary heap: the simpler one.
     Heap,
     /// A timing wheel: the faster one.
     #[default]
@@ -69,9 +83,7 @@ pub enum QueueKind {
 /// Either queue.
 #[derive(Clone, Debug)]
 pub enum Queue {
-    /// A heap.
     Heap(Heap),
-    /// A wheel.
     Wheel(Wheel),
 }
 

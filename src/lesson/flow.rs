@@ -361,10 +361,13 @@ impl Flow {
             record.done = evaluator.done;
             let completed = session.done_since(evaluator.start().done()).iter().map(Arc::as_ref);
             let started = evaluator.start().world().now();
-            let running = session.running_commands().filter(|command| command.started() >= started);
-            let commands = completed.chain(running.filter(|_| session.world().env.rules.running_commands_count));
-            let docker_commands =
-                commands.filter(|command| command.terminal != self.lesson_terminal && command.words[0] == "docker");
+            let mut commands = Vec::from_iter(completed);
+            if session.world().env.rules.running_commands_count {
+                commands.extend(session.running_commands().filter(|command| command.started() >= started));
+            }
+            let docker_commands = commands
+                .iter()
+                .filter(|command| command.terminal != self.lesson_terminal && command.words[0] == "docker");
             record.commands = docker_commands.count();
             self.own = Arc::new(self.own.settled(session.world()));
             self.baseline = Arc::new(Inventory::of_own(session.world(), &self.own).or(evaluator.baseline()));

@@ -9,6 +9,7 @@ use super::{Flow, Guide, LessonText, Line, PAGE, Phase, PredictionText, StepEval
 use crate::engine::{Duration, Time};
 use crate::i18n::{Locale, Text, t};
 use crate::session::{Timeline, is_known_line, is_read_only_line};
+use crate::wrap;
 use pane::Detail;
 use restart::{Restart, RevertedFiles};
 use std::sync::Arc;
@@ -33,12 +34,10 @@ mod state;
 mod submission;
 mod trials;
 mod waiting;
-mod wrapping;
 
 pub(super) use incident::Dialogue;
 pub(crate) use panel::{PANEL_WIDTH, Panel};
 pub(crate) use trials::{OpenTrial, TrialInput};
-pub use wrapping::wrap;
 
 /// Default text width, in columns.
 const DEFAULT_WIDTH: usize = 78;
@@ -193,13 +192,14 @@ impl LessonPresenter {
 
     /// Wraps text, keeping paragraph breaks.
     fn wrapped(&self, text: &str) -> String {
-        wrap(text, self.width).join("\n")
+        wrap::paragraphs(text, self.width).join("\n")
     }
 
     /// Formats a list item with a hanging indent.
     fn item(&self, mark: &str, text: &str) -> String {
         let indent = mark.width();
-        let lines = wrap(text, self.width.saturating_sub(indent).max(10)).join(&format!("\n{}", " ".repeat(indent)));
+        let lines = wrap::paragraphs(text, self.width.saturating_sub(indent).max(10))
+            .join(&format!("\n{}", " ".repeat(indent)));
         format!("{mark}{lines}\n")
     }
 

@@ -21,7 +21,6 @@ pub enum MessageKind {
     VoteResponse = 3,
     /// The leader is alive. `commit` is capped at what the receiver is known to hold.
     Heartbeat = 4,
-    /// Response to `Heartbeat`.
     HeartbeatResponse = 5,
     /// A snapshot, in place of entries that the leader no longer has.
     Snapshot = 6,

@@ -1,21 +1,13 @@
 //! The table of tasks and the time series as CSV. Times are in seconds, and an unknown value is an empty cell.
 
 use crate::engine::Time;
+use crate::markup::csv::{defused, to_csv};
 use crate::observe::reservations::{Amounts, Resource};
 use crate::scenario::tables::{SeriesRow, Tables, TaskRow};
 
-/// Keeps a spreadsheet from treating text as a formula.
+/// A cell for a user's text. A negative number stays a number.
 pub(crate) fn text_cell(text: &str) -> String {
-    let is_formula = text.starts_with(['=', '+', '-', '@', '\t', '\r']) && text.parse::<f64>().is_err();
-    format!("{}{text}", if is_formula { "'" } else { "" })
-}
-
-/// Formats rows of equal length.
-pub(crate) fn to_csv(rows: impl IntoIterator<Item = Vec<String>>) -> String {
-    const IN_MEMORY: &str = "rows of equal length are written to memory";
-    let mut writer = csv::Writer::from_writer(Vec::new());
-    rows.into_iter().for_each(|row| writer.write_record(row).expect(IN_MEMORY));
-    String::from_utf8_lossy(&writer.into_inner().expect(IN_MEMORY)).into_owned()
+    if text.parse::<f64>().is_ok() { text.to_owned() } else { defused(text) }
 }
 
 fn seconds(time: Option<Time>) -> String {

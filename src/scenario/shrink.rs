@@ -125,10 +125,7 @@ pub fn shrink(plan: &Scenario, options: &RunOptions, cancelled: &dyn Fn() -> boo
         super::sweep::Origin::current()
     );
     for CopiedFile { path, original, .. } in shrunk.files.iter().filter(|file| file.content.is_none()) {
-        header += &format!(
-            "
-The failure depends on a confidential value in {original}. Copy that file to {path}."
-        );
+        header += &format!("\nThe failure depends on a confidential value in {original}. Copy that file to {path}.");
     }
     let header = plan.confidential.mask(&header);
     let header: String = header.lines().map(|line| format!("# {}\n", line.replace(char::is_control, " "))).collect();

@@ -171,12 +171,22 @@ pub(super) enum Process {
         piped: bool,
         environment: Arc<BTreeMap<String, String>>,
     },
-    /// A docker client.
-    Docker { client: ClientId, machine: Box<Client>, stdin: Arc<[u8]>, args: Arc<[String]> },
+    Docker {
+        client: ClientId,
+        machine: Box<Client>,
+        stdin: Arc<[u8]>,
+        args: Arc<[String]>,
+    },
     /// `wait 30s`.
-    Sleep { client: ClientId },
+    Sleep {
+        client: ClientId,
+    },
     /// `wait until CONDITION`.
-    Until { watcher: Box<Watcher>, deadline: Time, client: ClientId },
+    Until {
+        watcher: Box<Watcher>,
+        deadline: Time,
+        client: ClientId,
+    },
     /// `open URL --times N`. `times` is the number of remaining requests.
     Browser {
         client: ClientId,
@@ -186,13 +196,27 @@ pub(super) enum Process {
         failed: bool,
     },
     /// `load URL rate=N/s for=DURATION`
-    Load { client: ClientId, load: u32 },
+    Load {
+        client: ClientId,
+        load: u32,
+    },
     /// `load stop`, waiting for the last responses to these loads.
-    StopLoads { loads: Vec<u32> },
+    StopLoads {
+        loads: Vec<u32>,
+    },
     /// A network client such as curl, with the journal of results that it has received.
-    NetworkClient { client: ClientId, words: Vec<String>, input: String, started: Time, journal: Vec<JournalEntry> },
+    NetworkClient {
+        client: ClientId,
+        words: Vec<String>,
+        input: String,
+        started: Time,
+        journal: Vec<JournalEntry>,
+    },
     /// `put LOCALFILE as PATH`, waiting for the front end to read the real file.
-    Put { local: String, path: String },
+    Put {
+        local: String,
+        path: String,
+    },
     /// `nano FILE`, waiting for the front end to save the file or close the editor.
     Edit(Arc<super::EditRequest>),
 }

@@ -132,7 +132,6 @@ pub enum Request {
     } = 14,
     /// `POST /services/create`
     ServiceCreate {
-        /// The service spec.
         spec: Box<ServiceSpec>,
         /// Resolve the image's digest in the registry and pin it.
         query_registry: bool,
@@ -330,7 +329,6 @@ pub enum Request {
     ImageInspect(String) = 51,
     /// `POST /networks/{id}/connect`
     NetworkConnect {
-        /// The container.
         container: String,
         /// The network and the endpoint settings.
         endpoint: EndpointRequest,
@@ -339,7 +337,6 @@ pub enum Request {
     NetworkDisconnect {
         /// Id, name or unique prefix of an id.
         network: String,
-        /// The container.
         container: String,
         /// Disconnect even if the container no longer exists.
         force: bool,
@@ -377,7 +374,6 @@ pub enum Request {
 pub enum Response {
     /// Success without a body (204 or an empty 200).
     Done,
-    /// Response to `Info`.
     Info(Arc<Info>),
     /// Response to `SwarmInit`: the new node's id.
     SwarmInit(String),
@@ -436,7 +432,6 @@ pub enum Response {
     Volume(Arc<Volume>),
     /// Response to `VolumeList`.
     Volumes(Arc<Vec<Volume>>),
-    /// Response to `Events`.
     Events(Arc<Events>),
     /// Response to `ImageList`.
     Images(Arc<Vec<ImageSummary>>),
@@ -469,7 +464,6 @@ pub enum Response {
     Files(Arc<Vec<File>>),
     /// Response to `FileInspect`.
     File(Arc<File>),
-    /// Response to `Version`.
     Version(Arc<Version>),
     /// Docker's JSON document.
     Document(Arc<serde_json::Value>),

@@ -23,21 +23,18 @@ pub enum Body {
     ToDispatcher {
         /// The agent, and the forwarding manager if any.
         route: Route,
-        /// The message.
         message: ToDispatcher,
     } = 1,
     /// A message from the dispatcher to an agent, possibly forwarded by a follower.
     ToAgent {
         /// The route to the agent.
         route: Route,
-        /// The message.
         message: ToAgent,
     } = 2,
     /// An API call that a follower forwards to the leader.
     Call {
         /// The follower's call ID.
         call: u64,
-        /// The request.
         request: Arc<ControlRequest>,
     } = 3,
     /// The leader's response to a forwarded call.
@@ -53,7 +50,6 @@ pub enum Body {
         call: u64,
         /// The joining host.
         host: HostId,
-        /// The request.
         request: Arc<JoinRequest>,
         /// The manager that forwarded the request, if any.
         via: Option<HostId>,

@@ -165,7 +165,6 @@ pub struct ChangeCounters {
     pub raft: u64,
     /// Hosts and daemons.
     pub hosts: u64,
-    /// Containers.
     pub containers: u64,
     /// The nodes' views of the overlay networks.
     pub network: u64,
@@ -199,7 +198,6 @@ pub enum ClientEvent {
         client: ClientId,
         /// The request's number, for `why`.
         request: u64,
-        /// The outcome.
         outcome: Outcome,
         /// The request's latency.
         took: Duration,

@@ -74,6 +74,7 @@ impl Config {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::tui::keymap::{Action, key};
 
     #[test]
     fn settings_are_read() {
@@ -82,6 +83,13 @@ mod tests {
         assert_eq!((config.theme.palette, config.theme.glyphs), (Palette::OkabeIto, &ASCII));
         assert_ne!(config.keymap, Keymap::default());
         assert_eq!(Config::parse("", Theme::default()), Ok(Config::default()));
+    }
+
+    #[test]
+    fn traffic_and_seeds_can_be_rebound() {
+        let keymap = Config::parse("[keys]\ntraffic = \"f7\"\nseeds = \"f8\"", Theme::default()).unwrap().keymap;
+        let actions = ["f7", "f8", "T", "S"].map(|name| keymap.action(&key(name).unwrap()));
+        assert_eq!(actions, [Some(Action::Traffic), Some(Action::Seeds), None, None]);
     }
 
     #[test]

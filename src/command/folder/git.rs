@@ -4,9 +4,9 @@
 
 use super::read_start;
 use crate::command::input::real_path;
+use crate::encoding::decode_lossy;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::session::folder::git_config::Variable;
-use crate::session::folder::kinds::decode;
 use crate::session::folder::{Repository, git_config};
 use etcetera::BaseStrategy as _;
 use gix_ignore::glob::wildmatch;
@@ -66,7 +66,7 @@ fn git_dir(top: &Path) -> PathBuf {
 }
 
 fn text_of(file: &Path) -> String {
-    decode(&read_start(file, SCENARIO_FILE_BYTES).unwrap_or_default()).into_owned()
+    decode_lossy(&read_start(file, SCENARIO_FILE_BYTES).unwrap_or_default()).into_owned()
 }
 
 struct Config {

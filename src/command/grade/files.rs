@@ -1,5 +1,6 @@
 //! Finds the recordings among the files that a class has handed in, and says why each other file is skipped.
 
+use crate::encoding;
 use crate::lesson::grade::{Origin, Skipped};
 use crate::session::RECORDING_HEAD;
 use std::io::Read;
@@ -94,7 +95,7 @@ fn reason_to_skip(path: &Path, name: &str, depth: usize) -> Option<String> {
             if let Err(error) = std::fs::File::open(path).and_then(|file| file.take(64).read_to_end(&mut head)) {
                 return Some(format!("the file cannot be read: {error}"));
             }
-            match String::from_utf8_lossy(&head).trim_start_matches('\u{feff}') {
+            match &*encoding::decode_lossy(&head) {
                 "" => "an empty file",
                 head if head.starts_with(RECORDING_HEAD) => return None,
                 _ => "not a recording: it is not a .rec file, and does not start like one",

@@ -22,7 +22,10 @@ fn is_interactive() -> bool {
 
 /// The id that was given last at a terminal.
 pub fn remembered() -> Option<String> {
-    let path = lessons_folder().filter(|_| is_interactive())?.join(FILE);
+    if !is_interactive() {
+        return None;
+    }
+    let path = lessons_folder()?.join(FILE);
     Some(String::from_utf8(crate::real_files::read(&path, MAX_BYTES).ok()?).ok()?.trim().to_owned())
 }
 

@@ -1,90 +1,61 @@
 //! A one-line progress bar on stderr, drawn only on a terminal.
-#![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "real time affects only the progress bar")]
 
-use std::io::{IsTerminal, Write};
-use std::time::{Duration, Instant};
+use crate::command::{is_dumb_terminal, printable};
+use indicatif::{ProgressBar, ProgressDrawTarget, ProgressFinish, ProgressStyle};
+use std::time::Duration;
 
-const BAR_WIDTH: usize = 20;
-const REDRAW_INTERVAL: Duration = Duration::from_millis(100);
 const LONG_RUN: Duration = Duration::from_secs(2);
 
-pub struct Progress<'a> {
-    label: &'a str,
-    total: usize,
-    done: usize,
+/// The bar is erased when this is dropped.
+pub struct Progress {
+    bar: ProgressBar,
+    is_wanted: bool,
     failed: usize,
-    counts_runs: bool,
-    visible: bool,
-    is_drawn: bool,
-    started: Instant,
-    next_draw: Duration,
 }
 
-impl<'a> Progress<'a> {
-    pub fn new(label: &'a str, total: usize, quiet: bool, counts_runs: bool) -> Self {
-        let visible = !quiet && std::io::stderr().is_terminal() && !crate::command::is_dumb_terminal();
-        Self {
-            label,
-            total,
-            done: 0,
-            failed: 0,
-            counts_runs,
-            visible,
-            is_drawn: false,
-            started: Instant::now(),
-            next_draw: Duration::ZERO,
-        }
-    }
-
-    pub fn advance(&mut self, failed: bool) {
-        self.done += 1;
-        self.failed += usize::from(failed);
-        let Self { total, done, failed, counts_runs, .. } = *self;
-        let unit = || if counts_runs { "runs".to_owned() } else { format!("seeds, {failed} failed") };
-        self.redraw(&|| format!("{done}/{total} {}", unit()));
-    }
-
-    /// A bar for the virtual seconds of one run. It appears only if the run takes a while.
-    pub fn of_run(label: &'a str, seconds: usize, quiet: bool) -> Self {
-        let mut progress = Self::new(label, seconds, quiet, false);
-        progress.next_draw = LONG_RUN;
+impl Progress {
+    /// A bar for jobs. Unless it `counts_runs`, they are seeds, which can fail.
+    pub fn new(label: &str, total: usize, quiet: bool, counts_runs: bool) -> Self {
+        let status = if counts_runs { "{pos}/{len} runs" } else { "{pos}/{len} seeds, {prefix} failed" };
+        let progress = Self::hidden(label, total, quiet, status);
+        progress.show();
         progress
     }
 
-    pub fn reach(&mut self, second: usize) {
-        self.done = second.min(self.total);
-        let (done, total) = (self.done, self.total);
-        self.redraw(&|| format!("{}% of the virtual time", 100 * done / total));
+    pub fn advance(&mut self, failed: bool) {
+        if failed {
+            self.failed += 1;
+            self.bar.set_prefix(self.failed.to_string());
+        }
+        self.bar.inc(1);
     }
 
-    fn redraw(&mut self, status: &dyn Fn() -> String) {
-        let Self { label, total, done, .. } = *self;
-        if !self.visible || done == 0 {
-            return;
-        }
-        let elapsed = self.started.elapsed();
-        if elapsed < self.next_draw {
-            return;
-        }
-        (self.next_draw, self.is_drawn) = (elapsed + REDRAW_INTERVAL, true);
-        let bar = "#".repeat(BAR_WIDTH * done / total);
-        let left = elapsed.mul_f64((total - done) as f64 / done as f64).as_secs();
-        let (minutes, seconds) = (left / 60, left % 60);
-        draw(&format!("[{bar:-<BAR_WIDTH$}] {}, {minutes}:{seconds:02} left  {label}", status()));
+    /// A bar for the virtual seconds of one run. It appears only if the run takes a while.
+    pub fn of_run(label: &str, seconds: usize, quiet: bool) -> Self {
+        Self::hidden(label, seconds, quiet, "{percent}% of the virtual time")
     }
-}
 
-impl Drop for Progress<'_> {
-    fn drop(&mut self) {
-        if self.is_drawn {
-            draw("");
+    pub fn reach(&self, second: usize) {
+        if self.bar.is_hidden() && self.bar.elapsed() >= LONG_RUN {
+            self.show();
+        }
+        self.bar.set_position(second as u64);
+    }
+
+    fn hidden(label: &str, total: usize, quiet: bool, status: &str) -> Self {
+        let template = format!("[{{bar:20}}] {status}, {{eta}} left  {{wide_msg}}");
+        let style = ProgressStyle::with_template(&template).expect("the template is valid").progress_chars("#-");
+        let bar = ProgressBar::with_draw_target(Some(total as u64), ProgressDrawTarget::hidden())
+            .with_style(style)
+            .with_prefix("0")
+            .with_message(printable(label).to_string())
+            .with_finish(ProgressFinish::AndClear);
+        Self { bar, is_wanted: !quiet && !is_dumb_terminal(), failed: 0 }
+    }
+
+    fn show(&self) {
+        if self.is_wanted {
+            self.bar.set_draw_target(ProgressDrawTarget::stderr_with_hz(10));
         }
     }
-}
-
-/// Replaces the current line. The text is cut to the terminal's width, because a wrapped line could not be erased.
-fn draw(text: &str) {
-    let columns = crossterm::terminal::size().ok().and_then(|(columns, _)| columns.checked_sub(1)).unwrap_or(79);
-    let text: String = crate::command::printable(text).chars().take(columns.into()).collect();
-    let _ = write!(std::io::stderr(), "\r{text}\x1b[K");
 }

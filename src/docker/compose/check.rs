@@ -2,7 +2,8 @@
 
 use super::syntax::{ROOT, Tree};
 use super::yaml::syntax_error_line;
-use super::{Content, LoadContext, LoadError, Variables, convert, load, parse, utf16};
+use super::{Content, LoadContext, LoadError, Variables, convert, load, parse};
+use crate::encoding;
 use crate::swarm::api::{FileKind, Reference};
 
 const SECTIONS: [&str; 5] = ["services", "networks", "volumes", "secrets", "configs"];
@@ -27,8 +28,7 @@ pub(crate) fn check(
         message,
     })?;
     let at = |path: Option<String>, message: String| {
-        let tree =
-            Tree::parse(&utf16(content).ok().flatten().unwrap_or_else(|| String::from_utf8_lossy(content).into()));
+        let tree = Tree::parse(&encoding::decode_lossy(content));
         Problem { line: path.map(|path| tree.nearest(ROOT, &path).map_or(1, |(_, line)| line)), message }
     };
     let services = document.config.get("services").and_then(|services| services.as_object());

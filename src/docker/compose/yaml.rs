@@ -73,8 +73,8 @@ pub fn parse(name: &str, bytes: &[u8]) -> Result<Document, String> {
     }
 }
 
-/// Decodes a file that starts with a UTF-16 byte order mark, as Windows PowerShell writes them.
-pub fn utf16(bytes: &[u8]) -> Result<Option<String>, &'static str> {
+/// Decodes a file that starts with a UTF-16 byte order mark. The errors are those of libyaml's reader.
+fn utf16(bytes: &[u8]) -> Result<Option<String>, &'static str> {
     let unit: fn([u8; 2]) -> u16 = match bytes {
         [0xff, 0xfe, ..] => u16::from_le_bytes,
         [0xfe, 0xff, ..] => u16::from_be_bytes,

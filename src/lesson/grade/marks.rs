@@ -5,6 +5,7 @@ use super::gradebook::{Gradebook, Submission};
 use super::{Attempt, Outcome};
 use crate::i18n::Locale;
 use crate::lesson::Course;
+use crate::markup::csv::{defused, to_csv};
 use crate::markup::junit::{self, Case, Status};
 use serde_json::{Value, json};
 
@@ -12,16 +13,16 @@ use serde_json::{Value, json};
 pub fn attempts_csv(attempts: &[Attempt]) -> String {
     let head = "student,lesson,state,points,of,steps,of_steps,assisted,hints,predictions,right,commands,minutes,reason,\
                 attempt,best,failed_attempts,remarks,revision,duplicate_of,same_history,abandoned,\
-                file,submitter,unaided,challenges\n";
-    let mut out = String::from(head);
+                file,submitter,unaided,challenges";
+    let mut rows = vec![head.split(',').map(String::from).collect()];
     for attempt in attempts {
         let grade = &attempt.grade;
         let count =
             |wanted: &dyn Fn(&super::StepGrade) -> usize| grade.steps.iter().map(wanted).sum::<usize>().to_string();
         let seconds: i64 = grade.steps.iter().filter_map(|step| step.seconds).sum();
-        let cells = [
-            quoted(&grade.student),
-            quoted(&grade.lesson),
+        rows.push(vec![
+            text_cell(&grade.student),
+            text_cell(&grade.lesson),
             attempt.state().to_owned(),
             grade.points.to_string(),
             grade.most.to_string(),
@@ -33,56 +34,56 @@ pub fn attempts_csv(attempts: &[Attempt]) -> String {
             count(&|step| step.predictions.iter().filter(|predicted| predicted.right == Some(true)).count()),
             count(&|step| step.commands),
             (seconds / 60).to_string(),
-            quoted(grade.outcome.reason()),
+            text_cell(grade.outcome.reason()),
             attempt.number.to_string(),
             attempt.best.to_string(),
             (0..grade.steps.len()).map(|step| attempt.failed_attempts(step)).sum::<usize>().to_string(),
-            quoted(&attempt.remarks.join(" ")),
+            text_cell(&attempt.remarks.join(" ")),
             number(attempt.revision),
-            quoted(attempt.duplicate_of.as_deref().unwrap_or_default()),
-            quoted(&attempt.same_history.join("; ")),
+            text_cell(attempt.duplicate_of.as_deref().unwrap_or_default()),
+            text_cell(&attempt.same_history.join("; ")),
             attempt.lines().filter(|line| line.status == LineStatus::Abandoned).count().to_string(),
-            quoted(&attempt.path),
-            quoted(attempt.submitter.as_deref().unwrap_or_default()),
+            text_cell(&attempt.path),
+            text_cell(attempt.submitter.as_deref().unwrap_or_default()),
             number(attempt.unaided()),
             number(attempt.challenge_count()),
-        ];
-        out += &cells.join(",");
-        out.push('\n');
+        ]);
     }
-    out
+    to_csv(rows)
 }
 
 /// One row per student: the lessons passed, the total points, three columns for each lesson, and what was handed in.
 pub fn students_csv(course: &Course, attempts: &[Attempt]) -> String {
     let gradebook = Gradebook::of(attempts);
     let lessons = gradebook.lessons(course);
-    let mut out = String::from("student,passed,points");
+    let mut head = ["student", "passed", "points"].map(String::from).to_vec();
     for lesson in &lessons {
-        out.extend(["points", "of", "state"].map(|column| format!(",{}", quoted(&format!("{lesson} {column}")))));
+        head.extend(["points", "of", "state"].map(|column| text_cell(&format!("{lesson} {column}"))));
     }
-    out += ",submission";
+    head.push("submission".into());
+    let mut rows = vec![head];
     for (student, row) in &gradebook.0 {
-        out += &format!("\n{},{},{}", quoted(student), row.passed(), row.points());
-        for grade in lessons.iter().map(|lesson| row.0.get(lesson).map(|cell| &cell.attempt.grade)) {
-            out += &grade
-                .map_or(",,,".into(), |grade| format!(",{},{},{}", grade.points, grade.most, grade.outcome.word()));
+        let mut cells = vec![text_cell(student), row.passed().to_string(), row.points().to_string()];
+        for lesson in &lessons {
+            cells.extend(match row.0.get(lesson).map(|cell| &cell.attempt.grade) {
+                Some(grade) => [grade.points.to_string(), grade.most.to_string(), grade.outcome.word().into()],
+                None => Default::default(),
+            });
         }
         let words: Vec<&str> = Submission::of_student(attempts, student).into_iter().map(Submission::word).collect();
-        out += &format!(",{}", words.join(" "));
+        cells.push(words.join(" "));
+        rows.push(cells);
     }
-    out + "\n"
+    to_csv(rows)
 }
 
 fn number(value: Option<u32>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }
 
-/// Quotes a CSV cell, and escapes text that a spreadsheet would treat as a formula.
-fn quoted(text: &str) -> String {
-    let text = if text.starts_with(['=', '+', '-', '@', '\t', '\r']) { format!("'{text}") } else { text.to_owned() };
-    let text = text.replace(|c: char| c.is_control() && c != '\n', "\u{fffd}");
-    if text.contains([',', '"', '\n', '\r']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
+/// A cell for a student's text, which can act neither as a formula nor on a terminal.
+fn text_cell(text: &str) -> String {
+    defused(text).replace(|c: char| c.is_control() && c != '\n', "\u{fffd}")
 }
 
 /// The grades as JSON, with the files that were skipped.
@@ -169,8 +170,7 @@ mod tests {
 
     #[test]
     fn cells_are_quoted_and_formulas_escaped() {
-        assert_eq!(quoted("ann"), "ann");
-        assert_eq!(quoted("a,\"b\""), "\"a,\"\"b\"\"\"");
-        assert_eq!(quoted("=1+1"), "'=1+1");
+        let row = ["ann", "a,\"b\"", "=1+1"].map(text_cell).to_vec();
+        assert_eq!(to_csv([row]), "ann,\"a,\"\"b\"\"\",'=1+1\n");
     }
 }

@@ -10,7 +10,10 @@ use crate::session::Session;
 /// lesson's own solution decides.
 pub(super) fn check(Restored { session, flow, .. }: &Restored) -> Result<(), Outcome> {
     let phrases = missing_phrases(flow, session);
-    let Some(step) = flow.step().filter(|_| !phrases.is_empty()) else { return Ok(()) };
+    if phrases.is_empty() {
+        return Ok(());
+    }
+    let Some(step) = flow.step() else { return Ok(()) };
     let lacked = work::uncounted(|| lacked_by_solution(flow)).unwrap_or_else(|| phrases.clone());
     let Some(phrase) = phrases.iter().find(|phrase| lacked.contains(phrase)) else { return Ok(()) };
     Err(Outcome::Unknown(format!(
@@ -20,8 +23,10 @@ pub(super) fn check(Restored { session, flow, .. }: &Restored) -> Result<(), Out
 }
 
 fn missing_phrases(flow: &Flow, session: &Session) -> Vec<String> {
-    let evaluator = flow.evaluator().filter(|_| flow.phase() == Phase::Task);
-    evaluator.map(|evaluator| evaluator.missing_phrases(session)).unwrap_or_default()
+    match flow.evaluator() {
+        Some(evaluator) if flow.phase() == Phase::Task => evaluator.missing_phrases(session),
+        _ => Vec::new(),
+    }
 }
 
 /// What the solution lacks in the step that `attempt` has reached. `None` if there is no solution that gets there.

@@ -1,6 +1,6 @@
 //! The class list: one student per line, or the CSV file that a learning management system (LMS) exports.
 
-use super::table::{Document, Encoding, Row};
+use super::table::{Document, Row};
 use crate::i18n::{Text, t};
 use crate::scenario::workload::totals::is_label_of_total;
 
@@ -42,7 +42,7 @@ const POINTS_POSSIBLE: &str = "pointspossible";
 /// Rows of a Canvas gradebook that are not students.
 const NOT_STUDENTS: [&str; 2] = [POINTS_POSSIBLE, "studenttest"];
 
-const NOT_TEXT: &str = "is not text in UTF-8 or UTF-16; save it as CSV UTF-8";
+const NOT_TEXT: &str = "is not text; save it as CSV UTF-8";
 
 /// The students of a class, and the file that lists them.
 #[derive(Debug)]
@@ -128,12 +128,6 @@ impl Roster {
         let known = |rows: &&[Row]| rows[0].cells.iter().filter(is_known).count();
         let table = candidates.rev().filter(|rows| known(rows) > 0 && !starts_with(&rows[0], "#")).max_by_key(known);
         let header = table.map(|rows| rows[0].cells.clone()).unwrap_or_default();
-        // Only a Russian header tells Windows-1251 from other code pages.
-        if document.encoding == Encoding::Windows1251
-            && header.iter().filter(is_known).all(|it| squeezed(it).is_ascii())
-        {
-            return Err(NOT_TEXT.into());
-        }
         let mut roster =
             Self { students: Vec::new(), document, header, points_possible: None, columns: Columns::default() };
         if let Some(name) = id_header {

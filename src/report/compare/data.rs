@@ -1,6 +1,7 @@
 //! A comparison as JSON and CSV.
 
-use crate::report::tables::{text_cell, to_csv};
+use crate::markup::csv::to_csv;
+use crate::report::tables::text_cell;
 use crate::scenario::compare::{
     Axis, Candidate, Column, Comparison, Estimate, Grid, Metric, Reading, Sample, Summary, Wait, rounded,
 };

@@ -16,6 +16,7 @@ pub(crate) use ignore::{IGNORE_FILE, IgnoreRules, REPOSITORY_IGNORE_FILE, Reposi
 pub(crate) use manifest::Manifest;
 pub(crate) use select::select;
 
+use crate::encoding;
 use crate::engine::limits::SCENARIO_FILE_BYTES;
 use crate::i18n::{Text, t};
 use manifest::Outcome;
@@ -44,7 +45,7 @@ pub(crate) trait Source {
         if exclude.is_none() && config.is_none() {
             return None;
         }
-        let variables = git_config::parse(&kinds::decode(&config.unwrap_or_default()));
+        let variables = git_config::parse(&encoding::decode_lossy(&config.unwrap_or_default()));
         let ignores_case = variables.iter().rev().find_map(git_config::Variable::as_ignore_case);
         Some(Repository { excludes: Vec::from_iter(exclude), ignores_case })
     }

@@ -297,3 +297,18 @@ impl UserInputs {
         })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::swarm::world::WorldConfig;
+
+    #[test]
+    fn a_script_in_a_file_can_need_the_trace() {
+        for (script, is_needed) in [("why web", true), ("journalctl -u docker", true), ("echo anywhy", false)] {
+            let mut session = Session::new(&WorldConfig::swarm(0, 1, 0));
+            session.put_file("check.sh", script.as_bytes());
+            assert_eq!(UserInputs::of(&session.recording(), 0).need_trace(), is_needed, "{script}");
+        }
+    }
+}

@@ -1,6 +1,6 @@
 //! How Go formats durations, floats and strings, and parses booleans, integers and sizes. The client and the daemon both print these forms.
 
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use crate::encoding::percent_encode;
 
 /// Go's `Duration.String`: `5s`, `1m0s`, `1.5s`, `100ms`.
 pub fn go_duration(nanos: i64) -> String {
@@ -154,6 +154,5 @@ fn go_int64(value: f64) -> i64 {
 
 /// Go's `url.QueryEscape`.
 pub(crate) fn query_escape(text: &str) -> String {
-    const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~').remove(b' ');
-    utf8_percent_encode(text, RESERVED).to_string().replace(' ', "+")
+    percent_encode(text).replace("%20", "+")
 }

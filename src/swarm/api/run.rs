@@ -12,7 +12,6 @@ pub struct ContainerCreate {
     pub name: String,
     /// The container configuration, in the same form as for a service.
     pub spec: ContainerSpec,
-    /// Resource limits.
     pub limits: Resources,
     /// Published ports.
     pub ports: Vec<PortRequest>,

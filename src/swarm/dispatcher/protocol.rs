@@ -61,7 +61,6 @@ pub enum ToDispatcher {
         node: NodeKey,
         /// The session ID.
         session: u64,
-        /// The request.
         order: AttachmentRequest,
     },
     /// Container logs for the log broker.
@@ -85,7 +84,6 @@ pub enum ToDispatcher {
 pub enum AttachmentRequest {
     /// Attach the container to a network.
     Attach {
-        /// The container.
         container: ContainerId,
         /// The network's name or ID.
         network: String,
@@ -94,7 +92,6 @@ pub enum AttachmentRequest {
     } = 0,
     /// Detach the container from one or all networks.
     Detach {
-        /// The container.
         container: ContainerId,
         /// The network, or `None` for all.
         network: Option<NetworkKey>,
@@ -134,7 +131,6 @@ pub enum ToAgent {
     NotAttached {
         /// The session ID.
         session: u64,
-        /// The container.
         container: ContainerId,
         /// The network, as named in the request.
         network: String,
@@ -186,7 +182,6 @@ pub enum ToAgent {
         complete: bool,
         /// New and changed tasks.
         tasks: Vec<Arc<Task>>,
-        /// Tasks to remove.
         removed: Vec<TaskKey>,
         /// Secrets and configs that the tasks need and the agent does not have yet.
         files: Vec<Arc<StoredFile>>,
@@ -197,7 +192,6 @@ pub enum ToAgent {
     Logs {
         /// The session ID.
         session: u64,
-        /// The subscription change.
         order: SubscriptionChange,
     },
     /// The request was rejected.
@@ -228,7 +222,6 @@ pub struct CertificateUpdate {
 pub enum DispatcherError {
     /// `node not registered`
     NotRegistered = 0,
-    /// `session invalid`
     SessionInvalid = 1,
     /// The store has no such node.
     UnknownNode = 2,
@@ -308,7 +301,6 @@ impl LogSelector {
 /// A log subscription as sent to a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SubscriptionMessage {
-    /// The subscription ID.
     pub id: u64,
     /// The tasks whose logs are requested.
     pub selector: LogSelector,

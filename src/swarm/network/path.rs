@@ -23,7 +23,6 @@ pub enum RequestSource {
     Outside = 0,
     /// A host's own network namespace.
     Host(HostId) = 1,
-    /// A container.
     Container(Endpoint) = 2,
 }
 

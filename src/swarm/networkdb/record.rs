@@ -25,7 +25,6 @@ pub struct Endpoint {
 pub enum Table {
     /// `overlay_peer_table`
     Peer = 0,
-    /// `endpoint_table`
     Endpoint = 1,
 }
 

@@ -12,7 +12,6 @@ use std::sync::Arc;
 pub struct Node {
     /// Key in the store's table.
     pub key: NodeKey,
-    /// The node ID.
     pub id: Id,
     /// Version and timestamps.
     pub meta: Meta,

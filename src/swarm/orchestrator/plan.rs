@@ -16,8 +16,11 @@ use std::sync::Arc;
 /// A planned change.
 #[derive(Clone, Debug)]
 pub(super) enum Step {
-    /// Create a task in this slot.
-    Create { slot: SlotId, desired: TaskState, why: ChangeReason },
+    Create {
+        slot: SlotId,
+        desired: TaskState,
+        why: ChangeReason,
+    },
     /// Delete the task from the store.
     Delete(TaskKey, ChangeReason),
     /// Advance the task's desired state to SHUTDOWN or REMOVE, unless it is already that far.

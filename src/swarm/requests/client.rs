@@ -38,7 +38,6 @@ pub enum PendingOperation {
         timeouts: RequestTimeouts,
         /// An earlier request whose connection is reused.
         on: Option<u64>,
-        /// The request.
         what: Arc<HttpRequest>,
     },
 }

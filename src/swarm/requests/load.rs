@@ -55,7 +55,6 @@ pub struct Outage {
 /// The parameters of a load.
 #[derive(Clone, Copy, Debug)]
 pub struct LoadParameters {
-    /// The source of the requests.
     pub from: RequestSource,
     /// The target address and port.
     pub to: (Ipv4Addr, u16),

@@ -83,7 +83,6 @@ pub enum ChangeReason {
     NonCompliant = 10,
     /// The service was scaled down.
     ScaleDown = 11,
-    /// The service was removed.
     ServiceRemoved = 12,
     /// The given task terminated, and its restart policy applies.
     Restart(TaskKey) = 13,

@@ -29,7 +29,6 @@ pub enum Event {
     /// A timer of the leader's control loops, with the term in which it is valid and its due time on the host's
     /// monotonic clock.
     Leader(HostId, u64, LeaderTimer, Time) = 2,
-    /// An agent timer.
     Agent(HostId, Boot, AgentTimer) = 3,
     /// A container engine timer. It has no boot number, because containers outlive the daemon process.
     Engine(HostId, EngineTimer) = 4,
@@ -100,7 +99,6 @@ pub enum Event {
         number: u64,
         /// The daemon's host.
         host: HostId,
-        /// The request.
         body: Arc<Request>,
     } = 15,
     /// A response reaches a client.

@@ -107,7 +107,6 @@ pub enum DaemonState {
     Stopped,
     /// The daemon is starting and does not serve requests yet.
     Starting,
-    /// The daemon is running.
     Running,
 }
 

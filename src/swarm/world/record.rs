@@ -46,7 +46,6 @@ pub enum TraceEvent {
     Elected {
         /// The new leader.
         host: HostId,
-        /// Its term.
         term: u64,
     } = 4,
     /// A leader has applied its log and started its control loops.
@@ -136,7 +135,6 @@ pub enum TraceEvent {
     } = 15,
     /// A node joined, or its state or availability changed.
     Node {
-        /// The node.
         node: NodeKey,
         /// The node's name.
         name: Arc<str>,
@@ -158,7 +156,6 @@ pub enum TraceEvent {
     } = 17,
     /// A service was created or updated, or its update status changed.
     Service {
-        /// The service.
         service: ServiceKey,
         /// The service's name.
         name: Arc<str>,
@@ -181,14 +178,12 @@ pub enum TraceEvent {
         /// The failure counts of an update that has just halted.
         failures: Option<UpdateFailures>,
     } = 18,
-    /// A service was removed.
     ServiceRemoved {
         /// The service's name.
         name: Arc<str>,
     } = 19,
     /// A task was created or changed.
     Task {
-        /// The task.
         task: TaskKey,
         /// The task ID.
         id: Id,
@@ -196,7 +191,6 @@ pub enum TraceEvent {
         by_node: bool,
         /// Its service's name.
         service: Arc<str>,
-        /// Its slot.
         slot: u32,
         /// Its node's name, once it has one.
         node: Option<Arc<str>>,
@@ -204,23 +198,19 @@ pub enum TraceEvent {
         from: Option<(TaskState, TaskState)>,
         /// Observed state.
         state: TaskState,
-        /// Desired state.
         desired: TaskState,
         /// The task's error, if any.
         err: Option<Arc<str>>,
-        /// The reason for the change.
         why: ChangeReason,
     } = 20,
     /// A task was deleted from the store.
     TaskRemoved {
         /// Its service's name.
         service: Arc<str>,
-        /// Its slot.
         slot: u32,
         /// The reason for the deletion.
         why: ChangeReason,
     } = 21,
-    /// A container started.
     ContainerStarted {
         /// The container's host.
         host: HostId,

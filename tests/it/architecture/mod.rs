@@ -17,6 +17,7 @@ use std::path::Path;
 /// The layer of each top-level module. A module may use only lower layers, except as listed in [`ALLOWED`].
 const LAYERS: &[(&str, i32)] = &[
     ("embedded", -1),
+    ("encoding", -1),
     ("memo", -1),
     ("wrap", -1),
     ("i18n", -1),

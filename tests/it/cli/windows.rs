@@ -82,3 +82,16 @@ fn a_cluster_file_may_be_utf16() {
     std::fs::write(sandbox.0.join("nodes.json"), bytes).unwrap();
     assert_eq!(sandbox.ok(line, ""), expected);
 }
+
+#[test]
+fn what_powershell_writes_reads_as_the_clean_file() {
+    let sandbox = Sandbox::empty("utf16-inputs");
+    let scenario = "format = 1\nname = \"s\"\nduration = \"2s\"\n[[step]]\nat = \"1s\"\nrun = \"echo узел\"\n";
+    for (command, name, text) in [("run", "s.toml", scenario), ("shell", "s.sh", "echo узел\n")] {
+        sandbox.write(name, text);
+        let clean = sandbox.ok(&format!("{command} {name}"), "");
+        let bytes: Vec<u8> = format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+        std::fs::write(sandbox.0.join(name), bytes).unwrap();
+        assert_eq!(sandbox.ok(&format!("{command} {name}"), ""), clean, "{name}");
+    }
+}

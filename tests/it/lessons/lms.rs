@@ -190,12 +190,14 @@ fn only_the_bytes_of_the_grade_change() {
         };
         assert_eq!(fill(&sandbox, encoded(""), "").0, Some(encoded("2")));
     }
-    // "Логин" in Windows-1251, and then every byte of that code page.
-    let mut roster = b"\xcb\xee\xe3\xe8\xed;note;Grade\r\ns1;".to_vec();
-    roster.extend((0x80..=0xff).chain([b';']));
-    let (written, _) = fill(&sandbox, &roster, "");
-    roster.push(b'2');
-    assert_eq!(written, Some(roster));
+    for (encoding, roster) in [
+        (encoding_rs::WINDOWS_1251, "Логин;ФИО;Оценка\r\ns1;Ёлкина Юлия «№1»;"),
+        (encoding_rs::WINDOWS_1251, "Логин;Grade\r\ns1;"),
+        (encoding_rs::WINDOWS_1252, "id;Name;Grade\r\ns1;José Müller;"),
+    ] {
+        let encoded = |grade: &str| encoding.encode(&format!("{roster}{grade}")).0.into_owned();
+        assert_eq!(fill(&sandbox, encoded(""), "").0, Some(encoded("2")), "{roster}");
+    }
 }
 
 #[test]
@@ -250,7 +252,7 @@ fn an_unclear_column_maximum_or_lesson_is_an_error() {
         let (written, messages) = fill(&sandbox, roster, flags);
         assert!(written.is_none() && messages.contains(hint), "{roster}: {messages}");
     }
-    assert!(fill(&sandbox, b"id,Name,Grade\ns1,\xe9,\n", "").1.contains("UTF-8"));
+    assert!(fill(&sandbox, b"id,Name,Grade\ns1,\xe9\0,\n", "").1.contains("UTF-8"));
 
     let sandbox = Sandbox::empty("lms-lessons");
     sandbox.ok("learn 5 --student s1 --record c/s1.rec", "\na\n2\n");

@@ -92,7 +92,7 @@ impl Window {
             _ => state,
         };
         let width = if self.size == SMALL { 42 } else { 46 };
-        swarmlab::internals::lesson::wrap(text.lines().next().unwrap(), width).remove(0).replace('`', "")
+        swarmlab::internals::wrap::paragraphs(text.lines().next().unwrap(), width).remove(0).replace('`', "")
     }
 
     /// The subject is on the screen, or what the last row offers leads there and changes nothing.

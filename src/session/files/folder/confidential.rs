@@ -6,6 +6,7 @@ use super::{descent, split};
 use crate::confidential::ConfidentialValues;
 use crate::confidential::credentials::{self, Credential};
 use crate::docker::compose::{self, Variables};
+use crate::encoding;
 use crate::swarm::filesystem::tree::normalize_path;
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -49,7 +50,7 @@ fn sign_of(path: &str, content: &[u8]) -> Option<Sign> {
     {
         return Some(Sign::Kind);
     }
-    let text = kinds::decode(&content[..content.len().min(SEARCHED_BYTES)]);
+    let text = encoding::decode_lossy(&content[..content.len().min(SEARCHED_BYTES)]);
     let is_variable =
         |it: &Credential<'_>| !it.name.contains(char::is_lowercase) && text.contains(&format!("{}=", it.name));
     let found = credentials::find(&text);
@@ -98,7 +99,7 @@ impl<'a> ConfidentialFiles<'a> {
     ) {
         let mut public = Vec::new();
         for (path, content) in files.iter().filter(|(path, content)| !is_exempt(path) && !kinds::is_binary(content)) {
-            let text = kinds::decode(content);
+            let text = encoding::decode_lossy(content);
             let name = split(path).1;
             match self.signs.get(path) {
                 Some(Sign::Kind) => values.add_file(name, &text),

@@ -1,6 +1,7 @@
 //! Git's ignore rules for one folder.
 
 use super::{descent, kinds};
+use crate::encoding;
 use gix_ignore::glob::Pattern;
 use gix_ignore::glob::pattern::Case;
 use gix_ignore::glob::wildmatch::Mode;
@@ -49,7 +50,7 @@ impl IgnoreRules {
 
     /// Adds an ignore file of `folder`. Those of the folders above it must have been added before.
     pub(crate) fn add(&mut self, folder: &str, content: &[u8]) {
-        let text = kinds::decode(content);
+        let text = encoding::decode_lossy(content);
         let patterns = gix_ignore::parse(text.as_bytes(), false).map(|(pattern, ..)| pattern);
         let folder = format!("{}{folder}", self.root);
         let repository = self.repositories.iter().rfind(|(top, _)| folder.starts_with(top));

@@ -1,9 +1,8 @@
 //! Recognises files and folders by their names and contents.
 
 use super::{Listing, split};
-use crate::docker::compose::utf16;
+use crate::encoding::decode_lossy;
 use crate::session::RECORDING_HEAD;
-use std::borrow::Cow;
 
 /// The folders of package managers and of other tools that the lab does not run.
 const DEPENDENCY_FOLDERS: &str = ".gradle .hg .idea .m2 .svn .terraform .tox .venv .vs .vscode .yarn __MACOSX \
@@ -48,7 +47,7 @@ impl Role {
         if is_binary(content) {
             return None;
         }
-        let text = decode(content);
+        let text = decode_lossy(content);
         let name = split(path).1.to_lowercase();
         let interpreter = text.lines().next().and_then(|line| line.strip_prefix("#!")).unwrap_or_default();
         if is_yaml(path) {
@@ -91,14 +90,6 @@ pub(super) fn is_configuration(path: &str) -> bool {
     extension(path).is_none() || has_extension(path, "cfg cnf conf env ini properties template toml yaml yml")
 }
 
-/// The text of a file in UTF-8 or UTF-16, without its byte order mark.
-pub(crate) fn decode(content: &[u8]) -> Cow<'_, str> {
-    match utf16(content) {
-        Ok(Some(text)) => text.into(),
-        _ => String::from_utf8_lossy(content.strip_prefix(b"\xef\xbb\xbf").unwrap_or(content)),
-    }
-}
-
 pub(super) fn is_binary(content: &[u8]) -> bool {
     let head = &content[..content.len().min(BINARY_PROBE_BYTES)];
     match head {
@@ -108,7 +99,7 @@ pub(super) fn is_binary(content: &[u8]) -> bool {
 }
 
 pub(super) fn is_recording(head: &[u8]) -> bool {
-    decode(head).starts_with(RECORDING_HEAD)
+    decode_lossy(head).starts_with(RECORDING_HEAD)
 }
 
 pub(super) fn is_dependency_folder(path: &str) -> bool {
@@ -136,7 +127,7 @@ fn has_key_name(path: &str) -> bool {
 
 /// Whether a file is named like a private key, or has one anywhere in it.
 pub(crate) fn holds_private_key(path: &str, content: &[u8]) -> bool {
-    let text = decode(content);
+    let text = decode_lossy(content);
     has_key_name(original_of(path)) || KEY_MARKERS.iter().any(|marker| text.contains(marker))
 }
 

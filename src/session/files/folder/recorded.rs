@@ -6,6 +6,7 @@ use super::manifest::{MANIFEST_FILE, Outcome};
 use super::pack::unpack;
 use super::{IGNORE_FILE, IgnoreRules, Manifest, NAMED_FILES, descent, name_list, printable, split};
 use crate::confidential::{ConfidentialValues, credentials, is_common, is_placeholder};
+use crate::encoding;
 use crate::i18n::{Text, t};
 use crate::session::shell::{LabCommand, lab_command, parse_script};
 use crate::session::{Directive, EditRequest, Entry, Input, Marker, Recording, TerminalId};
@@ -92,7 +93,7 @@ impl Recording {
         let exclusions = Exclusions::of(&files, private);
         let mut values = ConfidentialValues::default();
         for (path, answer) in files.iter().filter(|(path, _)| is_login(path)) {
-            values.add_file(path, &kinds::decode(answer));
+            values.add_file(path, &encoding::decode_lossy(answer));
         }
         for line in self.typed_lines(0).map(|(_, line)| line).chain(self.overrides()) {
             for credential in credentials::find(line).into_iter().filter(|it| !is_common(&line[it.value.clone()])) {

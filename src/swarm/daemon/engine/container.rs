@@ -20,7 +20,6 @@ use std::sync::Arc;
 /// A container.
 #[derive(Clone, Debug)]
 pub struct Container {
-    /// Container ID.
     pub id: ContainerId,
     /// The name: `web.1.<task ID>` for a task, otherwise the one given at creation.
     pub name: Arc<str>,

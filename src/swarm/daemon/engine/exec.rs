@@ -24,7 +24,6 @@ const MAX_UNREAD_MIB: usize = 16;
 /// A command that runs inside a container.
 #[derive(Clone, Debug)]
 pub struct RunningExec {
-    /// Its container.
     pub container: ContainerId,
     /// The command.
     pub request: ExecRequest,

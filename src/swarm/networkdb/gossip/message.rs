@@ -81,7 +81,6 @@ pub enum Body<V> {
         /// The probe's sequence number.
         number: u32,
     } = 4,
-    /// Records of a network.
     Records(NetworkId, Vec<Record<V>>) = 5,
     /// A push/pull request or response with the full membership state.
     Exchange {

@@ -41,9 +41,7 @@ pub enum Event<V> {
     Packet {
         /// The destination host.
         to: u16,
-        /// The transport.
         by: Transport,
-        /// The packet.
         packet: Arc<Packet<V>>,
     } = 0,
     /// A host's kernel refuses a connection.
