@@ -169,7 +169,7 @@ pub(crate) struct Rules {
     pub running_commands_count: bool,
     /// A condition on `files` gets the content of a withheld file, and not its placeholder.
     pub conditions_read_withheld_files: bool,
-    /// The damage in an incident follows from parsed flags: a command with `--context` counts, and no flag's value is
+    /// The damage in an incident follows from parsed flags: a command with `-H` counts, and no flag's value is
     /// taken for the service.
     pub damage_follows_flags: bool,
 }

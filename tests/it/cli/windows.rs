@@ -86,7 +86,7 @@ fn a_cluster_file_may_be_utf16() {
 #[test]
 fn what_powershell_writes_reads_as_the_clean_file() {
     let sandbox = Sandbox::empty("utf16-inputs");
-    let scenario = "format = 1\nname = \"s\"\nduration = \"2s\"\n[[step]]\nat = \"1s\"\nrun = \"echo узел\"\n";
+    let scenario = "format = 1\nname = \"s\"\nduration = \"2s\"\n[cluster]\nmanagers = 1\nworkers = 0\n[[step]]\nat = \"1s\"\nrun = \"echo узел\"\n";
     for (command, name, text) in [("run", "s.toml", scenario), ("shell", "s.sh", "echo узел\n")] {
         sandbox.write(name, text);
         let clean = sandbox.ok(&format!("{command} {name}"), "");

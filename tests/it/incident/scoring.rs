@@ -61,7 +61,7 @@ fn damage_follows_parsed_flags_except_in_earlier_attempts() {
         let earlier = student.recording().replace(&format!("model = \"{MODEL}\""), "model = \"1.12\"");
         (now, super::grade(&student.sources, &earlier).grade.points)
     };
-    let (now, earlier) = points("docker --context default service update -d --force API");
+    let (now, earlier) = points("docker --debug service update -d --force API");
     assert!(now < earlier, "{now}, {earlier}");
     let (now, earlier) = points("docker service update -d DB --label-add API");
     assert!(now > earlier, "{now}, {earlier}");
