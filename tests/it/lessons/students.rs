@@ -187,6 +187,10 @@ fn the_next_student_at_a_terminal_is_asked_and_gets_nothing_of_the_last() {
             for other in ["first", "second"].iter().filter(|other| **other != word) {
                 assert_eq!(screen.contains(other), *other == recalled, "{screen}");
             }
+            if !mode.is_empty() {
+                // Between two prompts, the terminal itself would take Ctrl-D.
+                pty.wait_for_text(&format!("{word} 43\nm1 "));
+            }
             pty.send("\x04");
             pty.wait_for_clean_exit();
         };
