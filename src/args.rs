@@ -9,7 +9,7 @@ mod saved;
 mod serve;
 mod tables;
 
-pub use cluster::{ClusterArgs, ProjectArgs, Share};
+pub use cluster::{ClusterArgs, Share};
 pub use compare::CompareArgs;
 pub use drill::DrillArgs;
 pub use groups::{GROUPS, command};
@@ -42,7 +42,7 @@ pub struct Cli {
     #[arg(long, value_name = "F")]
     pub record: Option<PathBuf>,
     #[command(flatten)]
-    pub project: ProjectArgs,
+    pub cluster: ClusterArgs,
 }
 
 /// What to do.

@@ -149,8 +149,10 @@ fn usage_error(error: &clap::Error) -> u8 {
 
 fn dispatch(cli: Cli) -> u8 {
     match cli.command {
-        Some(_) if cli.project.is_given() => {
-            errln!("swarmlab: --hosts and --share go after `shell` or `serve`, or are used without a command");
+        Some(_) if cli.cluster.is_given() => {
+            errln!(
+                "swarmlab: --managers, --workers, --hosts, --share and --seed go after the command's name, or are used without a command"
+            );
             2
         }
         Some(_) if cli.record.is_some() => {
@@ -184,8 +186,8 @@ fn dispatch(cli: Cli) -> u8 {
         Some(Command::Check { paths }) => check::check(&paths),
         Some(Command::Play(args)) => play::play(&args),
         Some(Command::Shot(args)) => shot::shot(&args),
-        None if cli.plain || cli.project.is_given() || cli.record.is_some() => {
-            play::sandbox(&cli.project.into(), cli.plain, cli.record.as_deref())
+        None if cli.plain || cli.cluster.is_given() || cli.record.is_some() => {
+            play::sandbox(&cli.cluster, cli.plain, cli.record.as_deref())
         }
         None if screen::is_available() => menu::welcome(),
         None => {

@@ -20,6 +20,7 @@ mod nearest;
 pub(crate) mod needs;
 mod object;
 pub(crate) mod queue;
+pub(crate) mod raft_steps;
 pub mod reach;
 pub(crate) mod release;
 pub(crate) mod reservations;
@@ -187,6 +188,13 @@ pub struct Raft {
     pub members: Vec<Member>,
 }
 
+impl Raft {
+    /// The leader's term, or else the highest. A candidate that is cut off can be in a later term than the leader.
+    pub(crate) fn leaders_term(&self) -> u64 {
+        self.members.iter().find(|member| member.name == self.leader).map_or(self.term, |member| member.term)
+    }
+}
+
 /// A Raft member.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Member {
@@ -200,6 +208,9 @@ pub struct Member {
     pub commit: u64,
     /// The index its store has applied.
     pub applied: u64,
+    pub last_index: u64,
+    /// The host for which it has voted in its term, or empty.
+    pub vote: Text,
     /// Whether its process runs.
     pub up: bool,
 }

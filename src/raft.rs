@@ -62,6 +62,7 @@ mod stored;
 mod tests;
 mod transfer;
 
+pub use election::{VoteDecision, VoteRefusal};
 pub use entry::{ConfChange, ConfChangeKind, Entry, EntryKind};
 pub use log::Log;
 pub use member::{Raft, Role};

@@ -22,6 +22,7 @@ mod timeline;
 mod typing;
 mod verbs;
 
+use crate::swarm::world::event::RequestId;
 pub use command_log::CompletedCommand;
 pub(crate) use command_log::command_pattern::CommandPattern;
 pub(crate) use command_log::command_trace::StepCommands;
@@ -487,6 +488,9 @@ impl Session {
         };
         if let ClientEvent::Answer { number, answer, .. } = &event {
             self.writes.answered(client, *number, answer);
+            if answer.is_ok() {
+                self.confirm_write(RequestId { client, number: *number });
+            }
         }
         match self.clients.get(&client).copied() {
             Some(terminal) => self.deliver(terminal, client, event),

@@ -12,25 +12,15 @@ use std::path::PathBuf;
 const DEFAULT_MANAGERS: usize = 3;
 const DEFAULT_WORKERS: usize = 3;
 
-/// The size and seed of a new cluster.
+/// The hosts, files and seed of a new lab.
 #[derive(Debug, Args)]
 pub struct ClusterArgs {
-    /// Number of managers (m1, m2, ...).
-    #[arg(long, default_value_t = DEFAULT_MANAGERS, conflicts_with = "hosts")]
-    pub managers: usize,
-    /// Number of workers (w1, w2, ...).
-    #[arg(long, default_value_t = DEFAULT_WORKERS, conflicts_with = "hosts")]
-    pub workers: usize,
-    #[command(flatten)]
-    pub project: ProjectArgs,
-    /// Random seed.
-    #[arg(long, default_value_t = 0)]
-    pub seed: u64,
-}
-
-/// The user's own hosts and files.
-#[derive(Debug, Args)]
-pub struct ProjectArgs {
+    /// Number of managers (m1, m2, ...) [default: 3].
+    #[arg(long, conflicts_with = "hosts")]
+    managers: Option<usize>,
+    /// Number of workers (w1, w2, ...) [default: 3].
+    #[arg(long, conflicts_with = "hosts")]
+    workers: Option<usize>,
     /// Start with standalone hosts instead of a swarm: a number (h1, h2, ...), or NAME[=ADDRESS],...
     #[arg(long, value_parser = Hosts::parse)]
     hosts: Option<Hosts>,
@@ -38,37 +28,36 @@ pub struct ProjectArgs {
     /// Recordings contain the copy. Keys and files that Git ignores are left out unless the lab reads them.
     #[arg(long, value_name = "DIR[:PATH]", value_parser = Share::parse)]
     pub share: Vec<Share>,
-}
-
-impl ProjectArgs {
-    pub fn is_given(&self) -> bool {
-        self.hosts.is_some() || !self.share.is_empty()
-    }
-}
-
-impl From<ProjectArgs> for ClusterArgs {
-    fn from(project: ProjectArgs) -> Self {
-        Self { managers: DEFAULT_MANAGERS, workers: DEFAULT_WORKERS, project, seed: 0 }
-    }
+    /// Random seed [default: 0].
+    #[arg(long)]
+    seed: Option<u64>,
 }
 
 impl ClusterArgs {
+    pub fn is_given(&self) -> bool {
+        let has_size = self.managers.is_some() || self.workers.is_some() || self.hosts.is_some();
+        has_size || self.seed.is_some() || !self.share.is_empty()
+    }
+
     pub fn world_config(&self) -> Result<WorldConfig, String> {
-        let mut config = match &self.project.hosts {
-            Some(hosts) => hosts.world_config(self.seed)?,
-            None => self.swarm()?,
+        let seed = self.seed.unwrap_or(0);
+        let mut config = match &self.hosts {
+            Some(hosts) => hosts.world_config(seed)?,
+            None => self.swarm(seed)?,
         };
         config.catalogue = built_in_images();
         Ok(config)
     }
 
-    fn swarm(&self) -> Result<WorldConfig, String> {
-        check_host_count(self.managers.saturating_add(self.workers))?;
-        if !(1..=MAX_MANAGERS).contains(&self.managers) {
-            let hint = if self.managers == 0 { " (use --hosts N for hosts without a swarm)" } else { "" };
-            return Err(format!("--managers must be between 1 and {MAX_MANAGERS}, but is {}{hint}", self.managers));
+    fn swarm(&self, seed: u64) -> Result<WorldConfig, String> {
+        let managers = self.managers.unwrap_or(DEFAULT_MANAGERS);
+        let workers = self.workers.unwrap_or(DEFAULT_WORKERS);
+        check_host_count(managers.saturating_add(workers))?;
+        if !(1..=MAX_MANAGERS).contains(&managers) {
+            let hint = if managers == 0 { " (use --hosts N for hosts without a swarm)" } else { "" };
+            return Err(format!("--managers must be between 1 and {MAX_MANAGERS}, but is {managers}{hint}"));
         }
-        Ok(WorldConfig::swarm(self.seed, self.managers, self.workers))
+        Ok(WorldConfig::swarm(seed, managers, workers))
     }
 }
 

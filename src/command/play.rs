@@ -17,10 +17,10 @@ use std::path::Path;
 
 /// Runs a new lab, in line mode if `plain` is set or the terminal cannot show the UI.
 pub fn sandbox(args: &ClusterArgs, plain: bool, record: Option<&Path>) -> u8 {
-    let started = args.world_config().and_then(|config| project::start(&config, &args.project.share));
+    let started = args.world_config().and_then(|config| project::start(&config, &args.share));
     let Ok((session, notes)) = started.map_err(|problem| errln!("{problem}")) else { return 2 };
     let timeline = Timeline::new(session);
-    let Some(mut saver) = Saver::new_lab().with_shares(&args.project.share).recording_to(record) else { return 2 };
+    let Some(mut saver) = Saver::new_lab().with_shares(&args.share).recording_to(record) else { return 2 };
     if plain || !screen::is_available() {
         project::print_notes(&notes);
         return shell::plain(timeline, &mut saver);

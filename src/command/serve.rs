@@ -46,7 +46,7 @@ pub fn serve(args: &ServeArgs) -> u8 {
 
 fn run(args: &ServeArgs) -> Result<u8, String> {
     let config = args.cluster.world_config()?;
-    let (session, notes) = project::start(&config, &args.cluster.project.share)?;
+    let (session, notes) = project::start(&config, &args.cluster.share)?;
     project::print_notes(&notes);
     let failed = |error: std::io::Error| format!("cannot start the server: {error}");
     let interrupted = Arc::new(AtomicBool::new(false));

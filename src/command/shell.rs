@@ -46,13 +46,13 @@ pub fn shell(args: &ShellArgs) -> u8 {
         },
         (None, None) => None,
     };
-    let started = project::start(&config, &args.cluster.project.share);
+    let started = project::start(&config, &args.cluster.share);
     let Ok((session, notes)) = started.map_err(|problem| errln!("{problem}")) else { return 2 };
     project::print_notes(&notes);
     let timeline = Timeline::new(session);
     let interactive = script.is_none() && std::io::stdin().is_terminal();
     let saver = if interactive { Saver::new_lab() } else { Saver::default() };
-    let Some(mut saver) = saver.with_shares(&args.cluster.project.share).recording_to(args.record.as_deref()) else {
+    let Some(mut saver) = saver.with_shares(&args.cluster.share).recording_to(args.record.as_deref()) else {
         return 2;
     };
     let mut frontend = ShellFrontend::new(timeline, interactive, &mut saver);

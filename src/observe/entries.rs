@@ -100,6 +100,11 @@ pub(crate) fn summary(world: &World, entry: &Entry<Arc<Proposal>>) -> Text {
     Text::join(changes(world, entry, MAX_SUMMARY_CHANGES), ", ")
 }
 
+/// An entry's first change, and a count of the others.
+pub(crate) fn headline(world: &World, entry: &Entry<Arc<Proposal>>) -> Text {
+    Text::join(changes(world, entry, 1), " ")
+}
+
 /// An entry's content and its replication status on each manager.
 pub(crate) fn details(world: &World, index: Index) -> Text {
     let mut lines = Vec::new();

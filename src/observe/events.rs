@@ -4,6 +4,7 @@ pub(crate) mod task;
 
 pub(crate) use task::{TaskEvent, task_reason};
 
+use super::raft_steps;
 use crate::engine::Record;
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
@@ -186,6 +187,8 @@ pub(crate) fn describe(world: &World, record: &Record<TraceEvent>) -> Option<Des
             t!(event_stepped_down, host = name(host)),
             Some(if *no_quorum { t!(event_no_quorum) } else { t!(event_higher_term) }),
         ),
+        TraceEvent::VoteRefused(refused) => return Some(raft_steps::refusal(world, refused)),
+        TraceEvent::Overwritten(overwrite) => return Some(raft_steps::overwrite(world, overwrite)),
         TraceEvent::Refused { host, peer, text } => {
             (t!(event_refused, host = name(host), peer = name(peer)), Some(text.to_text()))
         }

@@ -208,6 +208,8 @@ const MEMBER: Object = Object {
         field("term", Kind::Int, "current term"),
         field("commit", Kind::Int, "commit index"),
         field("applied", Kind::Int, "index of the last applied entry"),
+        field("last_index", Kind::Int, "index of the last entry in its log, committed or not"),
+        field("vote", Kind::Text, "the member for which it has voted in its term; empty if there is none"),
         field("up", Kind::Bool, "whether the manager is running"),
     ],
 };

@@ -35,7 +35,7 @@ pub(crate) fn summary_text(world: &World) -> Text {
     let containers = view.containers().iter().filter(|container| container.running).count();
     let mut lines = vec![
         t!(look_time, now = world.now(), events = world.env.kernel.handled()),
-        t!(look_raft, term = leaders_term(&raft), quorum = raft.quorum, commit = raft.commit, leader),
+        t!(look_raft, term = raft.leaders_term(), quorum = raft.quorum, commit = raft.commit, leader),
         t!(look_hosts, total = world.hosts().len(), up),
         t!(look_actual, containers),
         match view.tasks().map(|tasks| tasks.iter().filter(|task| &*task.state == "running").count()) {
@@ -64,11 +64,6 @@ pub(crate) fn summary_text(world: &World) -> Text {
     Text::Joined(vec![Text::lines(lines), listing], "")
 }
 
-/// The leader's term, or else the highest. A candidate that is cut off can be in a later term than the leader.
-fn leaders_term(raft: &super::Raft) -> u64 {
-    raft.members.iter().find(|member| member.name == raft.leader).map_or(raft.term, |member| member.term)
-}
-
 /// The Raft members, and the leader's replication progress for each follower.
 pub(crate) fn raft_text(world: &World) -> Text {
     let world = &*world.awake();
@@ -78,7 +73,7 @@ pub(crate) fn raft_text(world: &World) -> Text {
         return t!(look_no_members).line();
     }
     let leader = if raft.leader.is_empty() { t!(look_leader_none) } else { raft.leader.to_text() };
-    let heading = t!(look_raft_heading, term = leaders_term(&raft), quorum = raft.quorum, leader);
+    let heading = t!(look_raft_heading, term = raft.leaders_term(), quorum = raft.quorum, leader);
     let mut rows = vec![row(["MEMBER", "ROLE", "TERM", "VOTE", "LAST", "COMMIT", "APPLIED"])];
     rows[0].push(t!(look_column_timer));
     for (member, voter) in raft.members.iter().zip(world.raft_members()) {

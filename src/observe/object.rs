@@ -213,6 +213,8 @@ fn member_field(member: &Member, field: &str) -> Option<FieldValue> {
         "term" => int(member.term),
         "commit" => int(member.commit),
         "applied" => int(member.applied),
+        "last_index" => int(member.last_index),
+        "vote" => text(&member.vote),
         "up" => FieldValue::Bool(member.up),
         _ => return None,
     })

@@ -256,6 +256,7 @@ impl View for WorldView<'_> {
         let mut members = Vec::with_capacity(voters.len());
         for voter in &voters {
             let member = voter.manager();
+            let chosen = member.and_then(|member| voters.iter().find(|other| other.id == member.raft.vote()));
             members.push(Member {
                 name: voter.host.name.clone(),
                 role: text(match member.map(|member| member.raft.role()) {
@@ -267,6 +268,8 @@ impl View for WorldView<'_> {
                 term: member.map_or(0, |member| member.raft.term()),
                 commit: member.map_or(0, |member| member.raft.commit()),
                 applied: member.map_or(0, |member| member.raft.applied()),
+                last_index: member.map_or(0, |member| member.raft.last_index()),
+                vote: chosen.map_or_else(Text::default, |chosen| chosen.host.name.clone()),
                 up: voter.is_up(),
             });
         }

@@ -4,7 +4,44 @@
 //! its leader refuses to vote; a leader that hears no majority steps down), and etcd's raft for the details.
 
 use super::mutant::Mutant;
-use super::{EntryKind, MemberId, Message, MessageKind, NONE, Payload, Raft, Role, Timeouts};
+use super::{EntryKind, Index, MemberId, Message, MessageKind, NONE, Payload, Raft, Role, Term, Timeouts};
+
+/// What a member has decided about a request for its vote.
+pub type VoteDecision = Result<(), VoteRefusal>;
+
+/// Why a member gave no vote. `M` identifies another member, or the voter itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum VoteRefusal<M = MemberId> {
+    /// The voter is already in this later term.
+    StaleTerm(Term),
+    /// The voter has heard from this leader within the minimum election timeout.
+    Lease(M),
+    AlreadyVoted(M),
+    /// The voter has not voted, but this member already leads the term.
+    KnowsLeader(M),
+    /// The term and the index of each log's last entry.
+    OlderLog {
+        candidate: (Term, Index),
+        voter: (Term, Index),
+    },
+}
+
+impl<M> VoteRefusal<M> {
+    /// Whether the request was dropped without a reply, instead of denied.
+    pub fn is_silent(&self) -> bool {
+        matches!(self, Self::StaleTerm(_) | Self::Lease(_))
+    }
+
+    pub(crate) fn try_map<N>(self, convert: impl FnOnce(M) -> Option<N>) -> Option<VoteRefusal<N>> {
+        Some(match self {
+            Self::StaleTerm(term) => VoteRefusal::StaleTerm(term),
+            Self::Lease(leader) => VoteRefusal::Lease(convert(leader)?),
+            Self::AlreadyVoted(candidate) => VoteRefusal::AlreadyVoted(convert(candidate)?),
+            Self::KnowsLeader(leader) => VoteRefusal::KnowsLeader(convert(leader)?),
+            Self::OlderLog { candidate, voter } => VoteRefusal::OlderLog { candidate, voter },
+        })
+    }
+}
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
     /// Advances the logical clock by one tick.
@@ -92,18 +129,33 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
 
     /// Handles a vote request of the current term.
     #[inline(never)]
-    pub(super) fn handle_vote(&mut self, message: &Message<D>) {
-        let can_vote =
-            self.vote == message.from || (self.vote == NONE && self.leader == NONE) || self.has(Mutant::VoteTwice);
-        let grant = can_vote && self.log.is_up_to_date(message.index, message.log_term);
+    pub(super) fn handle_vote(&mut self, message: &Message<D>) -> VoteDecision {
+        let decision = self.decide_vote(message);
         let response = Message::new(MessageKind::VoteResponse, message.from);
-        if grant {
+        if decision.is_ok() {
             self.send(Message { term: message.term, ..response });
             self.election_elapsed = 0;
             self.vote = message.from;
         } else {
             self.send(Message { reject: true, ..response });
         }
+        decision
+    }
+
+    fn decide_vote(&self, request: &Message<D>) -> VoteDecision {
+        if self.vote != request.from && !self.has(Mutant::VoteTwice) {
+            if self.vote != NONE {
+                return Err(VoteRefusal::AlreadyVoted(self.vote));
+            }
+            if self.leader != NONE {
+                return Err(VoteRefusal::KnowsLeader(self.leader));
+            }
+        }
+        if !self.log.is_up_to_date(request.index, request.log_term) {
+            let voter = (self.log.last_term(), self.log.last_index());
+            return Err(VoteRefusal::OlderLog { candidate: (request.log_term, request.index), voter });
+        }
+        Ok(())
     }
 
     /// Tallies a vote. Only each member's first response counts.

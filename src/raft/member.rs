@@ -211,7 +211,7 @@ impl<D: Payload, T> Raft<D, T> {
     }
 
     /// The number of voters that make a majority.
-    pub(super) fn quorum(&self) -> usize {
+    pub(crate) fn quorum(&self) -> usize {
         self.members.len() / 2 + 1
     }
 

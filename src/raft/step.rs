@@ -4,7 +4,7 @@
 //! makes a stale leader step down.
 
 use super::mutant::Mutant;
-use super::{MemberId, Message, MessageKind, NONE, Payload, Raft, Role, Timeouts};
+use super::{MemberId, Message, MessageKind, NONE, Payload, Raft, Role, Timeouts, VoteDecision, VoteRefusal};
 
 impl<D: Payload, T: Timeouts> Raft<D, T> {
     /// Takes a message that was sent to this member.
@@ -13,14 +13,14 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
         self.receive(&message);
     }
 
-    /// [`Raft::step`] for a message that the owner keeps.
-    pub(crate) fn receive(&mut self, message: &Message<D>) {
+    /// [`Raft::step`] for a message that the owner keeps. Returns the decision if it is a vote request.
+    pub(crate) fn receive(&mut self, message: &Message<D>) -> Option<VoteDecision> {
         if message.is_response() && self.position(message.from).is_none() {
-            return;
+            return None;
         }
         if message.term > self.term {
             if self.is_leased_against(message) {
-                return;
+                return Some(Err(VoteRefusal::Lease(self.leader)));
             }
             let leader = if is_leader_message(message.kind) { message.from } else { NONE };
             self.become_follower(message.term, leader);
@@ -31,17 +31,17 @@ impl<D: Payload, T: Timeouts> Raft<D, T> {
                 // term while partitioned could never rejoin, because the lease blocks its vote requests.
                 self.send(Message::new(MessageKind::AppendResponse, message.from));
             }
-            return;
+            return (message.kind == MessageKind::Vote).then_some(Err(VoteRefusal::StaleTerm(self.term)));
         }
         if message.kind == MessageKind::Vote {
-            self.handle_vote(message);
-            return;
+            return Some(self.handle_vote(message));
         }
         match self.role {
             Role::Leader => self.step_leader(message),
             Role::Candidate => self.step_candidate(message),
             Role::Follower => self.step_follower(message),
         }
+        None
     }
 
     fn accepts_stale_vote(&self, message: &Message<D>) -> bool {

@@ -49,10 +49,12 @@ impl Tone {
             TraceEvent::Node { .. }
             | TraceEvent::Reachable { active: false, .. }
             | TraceEvent::ContainerEnded { .. }
+            | TraceEvent::Overwritten(_)
             | TraceEvent::Service {
                 update: Some((UpdateState::Paused | UpdateState::RollbackStarted | UpdateState::RollbackPaused, _)),
                 ..
             } => Self::Warning,
+            TraceEvent::VoteRefused(_) => Self::Raft,
             event if is_raft_event(event) => Self::Raft,
             _ => Self::Plain,
         }
@@ -64,7 +66,7 @@ impl Tone {
 pub(super) enum Verbosity {
     /// Counts the rounds of restart loops and repeated output. Omits progress frames, and steps that repeat themselves.
     Folded,
-    /// Everything except steps and output that only repeat themselves. The JSON report has this form.
+    /// Everything except Raft's details, and steps and output that only repeat themselves. The JSON report has this form.
     Standard,
     Full,
 }
@@ -94,6 +96,7 @@ pub(super) fn event_log(run: &Run, verbosity: Verbosity) -> (Vec<LogEntry>, Vec<
     records.retain(|record| record.at >= Time::ZERO && !loops.covers(&record.what));
     if verbosity != Verbosity::Full {
         records.retain(|it| !(matches!(it.what, TraceEvent::Typed { .. }) && commands.repeated.contains(&it.event)));
+        records.retain(|record| !is_raft_detail(&record.what));
     }
     let mut executed = commands::Executed::of(run, &records, verbosity);
     let mut output = output(run, commands, verbosity);
@@ -113,6 +116,15 @@ pub(super) fn event_log(run: &Run, verbosity: Verbosity) -> (Vec<LogEntry>, Vec<
     // The sort is stable, so the remaining output follows the events of its instant.
     lines.sort_by_key(|(line, _)| line.at);
     merge_output(lines).into_iter().unzip()
+}
+
+/// Whether a record concerns only Raft, and nothing that a user has asked for.
+fn is_raft_detail(event: &TraceEvent) -> bool {
+    match event {
+        TraceEvent::VoteRefused(_) => true,
+        TraceEvent::Overwritten(overwrite) => overwrite.command.is_none(),
+        _ => false,
+    }
 }
 
 fn describe_event(world: &World, records: &[&Record<TraceEvent>]) -> Vec<Line> {

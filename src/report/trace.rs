@@ -11,6 +11,7 @@
 //! Events are numbered when they are scheduled, so lines are ordered by `at` but not by `event`. A `typed`
 //! record has the time at which its command started. Each further command of one line adds 10^12 to the line's number.
 
+use crate::raft::VoteRefusal;
 use crate::scenario::run::Run;
 use crate::scenario::sweep::Origin;
 use crate::swarm::api::time::rfc3339;
@@ -68,6 +69,23 @@ fn fields(world: &World, event: &TraceEvent) -> Value {
         TraceEvent::SteppedDown { host: host_id, term, no_quorum } => {
             json!({"host": host(host_id), "term": term, "no_quorum": no_quorum})
         }
+        TraceEvent::VoteRefused(refused) => {
+            let reason = match refused.reason {
+                VoteRefusal::StaleTerm(_) => "stale_term",
+                VoteRefusal::Lease(_) => "lease",
+                VoteRefusal::AlreadyVoted(_) => "already_voted",
+                VoteRefusal::KnowsLeader(_) => "knows_leader",
+                VoteRefusal::OlderLog { .. } => "older_log",
+            };
+            json!({"host": host(&refused.voter), "candidate": host(&refused.candidate), "term": refused.term, "reason": reason})
+        }
+        TraceEvent::Overwritten(overwrite) => json!({
+            "host": host(&overwrite.member),
+            "leader": host(&overwrite.leader),
+            "index": overwrite.entry.index,
+            "term": overwrite.entry.term,
+            "line": overwrite.command.as_deref(),
+        }),
         TraceEvent::Refused { host: host_id, peer, text } => {
             json!({"host": host(host_id), "peer": host(peer), "text": &**text})
         }

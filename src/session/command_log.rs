@@ -14,6 +14,7 @@ use crate::docker;
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::shell::lossy;
+use crate::swarm::world::event::RequestId;
 use command_pattern::Context;
 use effect::Effect;
 use std::sync::Arc;
@@ -47,6 +48,8 @@ pub struct CompletedCommand {
     pub(super) started: Time,
     /// What a docker client still waited for when it was interrupted.
     pub(super) awaited: Vec<docker::Awaited>,
+    /// The last request for a change, unless the client has learnt that it succeeded.
+    pub(super) unconfirmed_write: Option<RequestId>,
     /// Some of `text` is swarmlab's own prose, which a release may reword.
     pub(crate) has_own_prose: bool,
     /// Set in a lesson that matches parsed commands.

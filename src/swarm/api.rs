@@ -23,6 +23,7 @@ mod info;
 pub(crate) mod json;
 mod log;
 mod mount;
+mod mutation;
 mod network;
 mod node;
 pub(crate) mod query;

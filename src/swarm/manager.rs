@@ -23,6 +23,7 @@ mod roles;
 pub(crate) mod send_queue;
 mod startup;
 mod steady;
+pub mod steps;
 
 pub(crate) use crate::net::SEND_TIMEOUT;
 pub use disk::SwarmFailure;
@@ -99,12 +100,19 @@ pub struct ManagerSummary {
     term: Term,
     commit: Index,
     applied: (Index, Index),
+    last_index: Index,
+    vote: MemberId,
 }
 
 impl ManagerSummary {
     /// The commit index.
     pub fn commit(&self) -> Index {
         self.commit
+    }
+
+    /// Whether nothing but the log and the vote can differ.
+    pub(crate) fn agrees_with(&self, other: &Self) -> bool {
+        *self == Self { last_index: self.last_index, vote: self.vote, ..*other }
     }
 }
 
@@ -139,6 +147,10 @@ pub struct Manager {
     known_term: u64,
     /// The term of the last election that a leadership transfer made it start.
     transfer_term: Option<u64>,
+    /// The term of the last election that its timer made it start.
+    timeout_term: Option<u64>,
+    observed: steps::Observed,
+    last_refusal: Option<Arc<steps::RefusedVote>>,
     ticks: u64,
     /// The tick at which the CheckQuorum window last restarted: on election, membership change or leadership transfer.
     leads_since: u64,
@@ -161,6 +173,7 @@ impl Manager {
         let raft = Raft::new(config, timeouts, disk.stored.clone());
         let mut manager = Self {
             member: disk.member,
+            observed: steps::Observed::of(&raft),
             raft,
             lineage: disk.lineage,
             state: disk.stored.snapshot.as_ref().map_or_else(Arc::default, |snapshot| snapshot.data.clone()),
@@ -177,6 +190,8 @@ impl Manager {
             known_leader: crate::raft::NONE,
             known_term: 0,
             transfer_term: None,
+            timeout_term: None,
+            last_refusal: None,
             ticks: 0,
             leads_since: 0,
             vote_checks: Vec::new(),
@@ -221,6 +236,8 @@ impl Manager {
             term: self.raft.term(),
             commit: self.raft.commit(),
             applied: (self.raft.applied(), self.state.index),
+            last_index: self.raft.last_index(),
+            vote: self.raft.vote(),
         }
     }
 
@@ -289,7 +306,11 @@ impl Manager {
         } else {
             self.leaderless_ticks = 0;
         }
+        let term = self.raft.term();
         self.raft.tick();
+        if self.raft.term() != term {
+            self.timeout_term = Some(self.raft.term());
+        }
         self.ticks += 1;
         if let Some(silent) = self.silent_majority() {
             cx.audit(Audit::SilentMajority(silent));
@@ -303,11 +324,14 @@ impl Manager {
         match input {
             Input::Tick => self.advance_clock(cx),
             Input::Message(message) => self.step(&message, cx),
-            Input::Propose(proposal) => {
-                if self.raft.propose(proposal.clone()).is_err() {
-                    self.leader_proposal_lost(proposal.id, cx);
+            Input::Propose(proposal) => match self.raft.propose(proposal.clone()) {
+                Ok((term, index)) => {
+                    if let Some(call) = self.leader.as_ref().and_then(|leader| leader.call_of(proposal.id)) {
+                        cx.trace(Trace::Proposed { call, lineage: self.lineage, term, index });
+                    }
                 }
-            }
+                Err(_) => self.leader_proposal_lost(proposal.id, cx),
+            },
             Input::ProposeMember(change) => {
                 if self.raft.propose_conf_change(change).is_err() {
                     return self.member_change_lost(cx);
@@ -350,6 +374,7 @@ impl Manager {
     /// Processes `Ready`s until there are none or a disk flush is pending.
     pub(crate) fn process_ready(&mut self, cx: &mut Context<'_>) {
         loop {
+            self.note_changes(cx);
             if self.removed {
                 return cx.emit(Output::Removed);
             }

@@ -9,6 +9,7 @@ mod archive;
 mod assumptions;
 mod autoscaling;
 pub mod check;
+pub(crate) mod client_writes;
 pub(crate) mod cluster;
 mod daemon;
 pub(crate) mod databases;
@@ -67,6 +68,7 @@ use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::registry::Registry;
 use crate::swarm::filesystem::withheld::WithheldFiles;
 use crate::swarm::manager::context::Output;
+use crate::swarm::manager::steps::LatestStep;
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::rpc::PacketPool;
 use crate::swarm::rules::Rules;
@@ -150,6 +152,8 @@ pub struct Env {
     injections: Arc<Vec<fault::Injection>>,
     pub(crate) databases: Arc<databases::Databases>,
     edits: Arc<VecDeque<edits::Edit>>,
+    client_writes: Arc<VecDeque<client_writes::ClientWrite>>,
+    pub latest_raft_step: LatestStep,
     /// Those of an earlier model while an attempt that was begun with it is replayed or resumed.
     pub(crate) rules: Rules,
     /// See [`Env::assume`].

@@ -10,7 +10,7 @@ use super::comparison::{ComparisonView, Reservation};
 use super::lab::Lab;
 use super::lab::teaching::Poll;
 use super::pane::slide::SlideView;
-use super::view::{RaftLogs, election_summary};
+use super::view::{CLUSTER, RAFT, RaftLogs, election_summary};
 use crate::engine::{Duration, Time};
 use crate::lesson::{LessonPresenter, Phase};
 use crate::observe::diagram::{Diagram, Inventory, OverlayDetail, Overlays};
@@ -74,6 +74,12 @@ pub enum DiagramInput {
     PreviousEvent,
     /// Seeks to the next key event.
     NextEvent,
+    /// Seeks to the previous vote, append, commit or change of role.
+    PreviousRaftStep,
+    /// Seeks to the next one.
+    NextRaftStep,
+    /// Shows or hides the Raft logs.
+    ShowRaft(bool),
     /// Returns to the present.
     Present,
     /// Starts or stops counting an audience's votes on the lesson's predictions.
@@ -105,7 +111,7 @@ pub(crate) struct Picture {
     closed_polls: Vec<Poll>,
     slide: Option<SlideView>,
     is_on_detour: bool,
-    /// Set while a step names the Raft view.
+    /// Set while a step names the Raft view, or the user has asked for it.
     logs: Option<RaftLogs>,
     /// Set while a step names the Network view, and in the other steps of its lesson that name no view.
     overlays: Option<Overlays>,
@@ -206,7 +212,7 @@ impl Lab {
             closed_polls: self.closed_polls(),
             slide,
             is_on_detour: self.is_on_detour(),
-            logs: (view == Some(Tab::Raft)).then(|| RaftLogs::of(&cx)),
+            logs: (view == Some(Tab::Raft) || self.views.current == RAFT).then(|| RaftLogs::of(&cx)),
             overlays: overlay_detail(view, self.lesson())
                 .map(|detail| Inventory::of(cx.world, options).overlays(detail)),
             reservations: if view == Some(Tab::Scheduler) { Reservation::all(cx.world, false) } else { Vec::new() },
@@ -235,7 +241,16 @@ impl Lab {
         self.catch_up();
         self.changed = true;
         match input {
-            DiagramInput::Seek(_) | DiagramInput::PreviousEvent | DiagramInput::NextEvent if self.is_restricted() => {}
+            DiagramInput::Seek(_)
+            | DiagramInput::PreviousEvent
+            | DiagramInput::NextEvent
+            | DiagramInput::PreviousRaftStep
+            | DiagramInput::NextRaftStep
+            | DiagramInput::ShowRaft(_)
+                if self.is_restricted() => {}
+            DiagramInput::PreviousRaftStep => self.step_raft(true),
+            DiagramInput::NextRaftStep => self.step_raft(false),
+            DiagramInput::ShowRaft(is_shown) => self.views.current = if is_shown { RAFT } else { CLUSTER },
             DiagramInput::Seek(millis) => {
                 let nanos = i64::try_from(millis).unwrap_or(i64::MAX).saturating_mul(1_000_000);
                 self.seek(Time::ZERO.saturating_add(Duration::from_nanos(nanos)));

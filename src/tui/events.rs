@@ -51,7 +51,10 @@ pub fn kind_of(event: &TraceEvent) -> Option<Kind> {
         TraceEvent::Fault { .. } => Kind::Fault,
         TraceEvent::Typed { .. } | TraceEvent::Note { .. } => Kind::Typed,
         event if is_raft_event(event) => Kind::Election,
-        TraceEvent::LeftRaft { .. } | TraceEvent::Reachable { .. } => Kind::Election,
+        TraceEvent::LeftRaft { .. }
+        | TraceEvent::Reachable { .. }
+        | TraceEvent::VoteRefused(_)
+        | TraceEvent::Overwritten(_) => Kind::Election,
         TraceEvent::Node { .. }
         | TraceEvent::NodeRemoved { .. }
         | TraceEvent::DaemonUp { .. }
@@ -99,6 +102,7 @@ pub fn is_turning_point(event: &TraceEvent) -> bool {
         | TraceEvent::Certified { .. }
         | TraceEvent::SnapshotTaken { .. }
         | TraceEvent::Reachable { .. }
+        | TraceEvent::VoteRefused(_)
         | TraceEvent::Object { .. } => false,
         event => !is_lesson_note(event),
     }
@@ -182,6 +186,8 @@ pub fn concerns(world: &World, event: &TraceEvent, subject: &Subject) -> bool {
             | TraceEvent::Leads { host, .. }
             | TraceEvent::SteppedDown { host, .. }
             | TraceEvent::SwarmStopped { host, .. } => is_named(host, name),
+            TraceEvent::VoteRefused(refused) => is_named(&refused.voter, name) || is_named(&refused.candidate, name),
+            TraceEvent::Overwritten(overwrite) => is_named(&overwrite.member, name),
             TraceEvent::Fault { text, .. } => text.split(' ').any(|word| word == &**name),
             _ => false,
         },

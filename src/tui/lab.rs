@@ -306,7 +306,8 @@ impl Lab {
 
     fn update_views(&mut self) {
         // A graphical front end adds the step's subject to its diagram instead.
-        let step = (!self.is_graphical).then(|| self.step_view());
+        let follows_steps = !self.is_graphical && (self.lesson.is_some() || !self.narration.is_left(&self.timeline));
+        let step = follows_steps.then(|| self.step_view());
         self.views.update(&mut self.timeline, step);
     }
 

@@ -26,3 +26,11 @@ pub fn text_offset(line: &str) -> usize {
 pub fn wrap_line(line: &str, width: usize) -> Vec<String> {
     crate::wrap::fill(line, width, text_offset(line).min(width / 3))
 }
+
+/// Wraps a line to at most `rows` rows. The last one takes all remaining text, so that drawing ends it in an ellipsis.
+pub fn wrap_to_rows(line: &str, width: usize, rows: usize) -> Vec<String> {
+    let mut lines = wrap_line(line, width);
+    let tail = lines.split_off(lines.len().min(rows).saturating_sub(1)).join(" ");
+    lines.push(tail);
+    lines
+}

@@ -94,7 +94,7 @@ pub const VIEWS: &[View] = &[
 
 // The indices of the views in [`VIEWS`].
 pub(super) const CLUSTER: usize = 0;
-const RAFT: usize = 1;
+pub(super) const RAFT: usize = 1;
 const NETWORK: usize = 2;
 pub(super) const TIME: usize = 3;
 pub(super) const SCHEDULER: usize = 4;

@@ -80,7 +80,7 @@ sides: Array<Side>, hosts: Array<HostCard>, services: Array<ServiceSummary>, raf
 /**
  * An input from the timeline or the presenter's poll. Each has an equivalent key in the terminal UI.
  */
-export type DiagramInput = { "seek": number } | "previousEvent" | "nextEvent" | "present" | { "presenting": boolean } | { "votes": [number, number] } | "closePoll";
+export type DiagramInput = { "seek": number } | "previousEvent" | "nextEvent" | "previousRaftStep" | "nextRaftStep" | { "showRaft": boolean } | "present" | { "presenting": boolean } | { "votes": [number, number] } | "closePoll";
 
 /**
  * Something in the diagram that has a menu.
@@ -487,7 +487,7 @@ event: string | null, poll: Poll | null,
  */
 closedPolls: Array<Poll>, slide: SlideView | null, isOnDetour: boolean,
 /**
- * Set while a step names the Raft view.
+ * Set while a step names the Raft view, or the user has asked for it.
  */
 logs: RaftLogs | null,
 /**
@@ -556,7 +556,11 @@ export type RaftLink = {
 /**
  * The leader or candidate, unless the link is idle.
  */
-from: string, to: string, message: Message, };
+from: string, to: string, message: Message,
+/**
+ * Why the vote was not given, in a few words.
+ */
+refusal?: string, };
 
 /**
  * The same entries of each manager's log: the last ones, or those around an uncommitted one.
@@ -565,7 +569,11 @@ export type RaftLogs = { indexes: Array<number>, managers: Array<ManagerLog>,
 /**
  * The first entry that only a minority has and has not committed, or else the last one.
  */
-named: NamedEntry | null, };
+named: NamedEntry | null,
+/**
+ * What has just happened, or else how the leader was elected.
+ */
+commentary: string, };
 
 export type RaftRole = "leader" | "candidate" | "follower";
 

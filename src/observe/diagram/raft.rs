@@ -7,7 +7,9 @@ use super::{Inventory, Name};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::assessment::Assessment;
-use crate::raft::Role;
+use crate::observe::raft_steps;
+use crate::raft::{NONE, Role};
+use crate::swarm::manager::steps::RefusedVote;
 use crate::swarm::world::Host;
 use crate::swarm::world::quorum::RaftMember;
 use serde::Serialize;
@@ -52,6 +54,10 @@ pub(super) struct RaftLink {
     from: Name,
     to: Name,
     message: Message,
+    /// Why the vote was not given, in a few words.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    refusal: Option<String>,
 }
 
 #[derive(Clone, Copy, PartialEq, Serialize)]
@@ -62,6 +68,7 @@ enum Message {
     Heartbeat,
     VoteRequested,
     VoteGranted,
+    /// The request was denied or ignored.
     VoteDenied,
     /// The message does not arrive, or its answer does not.
     Lost,
@@ -69,6 +76,10 @@ enum Message {
 
 fn role(member: RaftMember<'_>) -> Option<Role> {
     member.manager().filter(|_| member.is_up()).map(|manager| manager.raft.role())
+}
+
+fn refusal<'a>(candidate: RaftMember<'_>, voter: RaftMember<'a>) -> Option<&'a RefusedVote> {
+    voter.manager()?.refusal(candidate.host.id, candidate.manager()?.raft.term())
 }
 
 impl Inventory<'_> {
@@ -115,7 +126,9 @@ impl Inventory<'_> {
                 let message = if is_sender(from) { self.message(from, to) } else { Message::Idle };
                 let is_near = distance == 0 || members.len() <= 3;
                 if message != Message::Idle || (is_near && side(a) == side(b)) {
-                    links.push(RaftLink { from: from.host.name.clone(), to: to.host.name.clone(), message });
+                    let refused = refusal(from, to).filter(|_| message == Message::VoteDenied);
+                    let refusal = refused.map(|refused| self.render(&raft_steps::refusal_label(refused)));
+                    links.push(RaftLink { from: from.host.name.clone(), to: to.host.name.clone(), message, refusal });
                 }
             }
         }
@@ -128,10 +141,14 @@ impl Inventory<'_> {
             return Message::Lost;
         };
         let (sender, peer) = (&sender.raft, &peer.raft);
+        if (peer.term(), peer.vote(), peer.leader()) == (sender.term(), from.id, NONE) {
+            return Message::VoteGranted;
+        }
         if sender.role() == Role::Candidate {
             return match sender.votes().iter().find(|(voter, _)| *voter == to.id) {
                 Some((_, true)) => Message::VoteGranted,
                 Some((_, false)) => Message::VoteDenied,
+                None if refusal(from, to).is_some() => Message::VoteDenied,
                 None => Message::VoteRequested,
             };
         }

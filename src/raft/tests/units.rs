@@ -3,7 +3,9 @@
 use proptest::prelude::*;
 
 use super::group::{Crash, Group, Machine, TestTimeouts, Text};
-use crate::raft::{Config, Entry, EntryKind, Index, Log, MessageKind, Progress, Raft, Role, Stored, Term};
+use crate::raft::{
+    Config, Entry, EntryKind, Index, Log, Message, MessageKind, Progress, Raft, Role, Stored, Term, VoteRefusal,
+};
 
 fn entries(from: Index, terms: &[Term]) -> Vec<Entry<Text>> {
     let kind = |term| EntryKind::Normal(Text(format!("t{term}")));
@@ -158,7 +160,7 @@ fn one_ready_at_a_time_and_the_self_vote_counts_once_durable() {
 fn an_entry_replaced_while_it_was_written_is_not_taken_for_stable() {
     let mut group = Group::of(3);
     let append = |from, term, count: usize| {
-        let mut message = crate::raft::Message::new(MessageKind::Append, 3);
+        let mut message = Message::new(MessageKind::Append, 3);
         (message.from, message.term, message.entries) = (from, term, entries(1, &vec![term; count]));
         message
     };
@@ -224,4 +226,19 @@ fn a_new_group_bootstraps_and_a_joining_member_learns_all_from_a_snapshot() {
     assert_eq!(group.node(9).state, ["a", "b"]);
     assert_eq!(group.raft(9).voters().collect::<Vec<_>>(), [7, 9]);
     assert_eq!(group.ledger.broken, None);
+}
+
+#[test]
+fn each_refusal_of_a_vote_has_its_reason() {
+    let stored = Stored { voters: vec![1, 2, 3], ..Stored::default() };
+    let mut raft: Machine = Raft::new(Config::swarm(1), TestTimeouts::Fixed(0), stored);
+    let vote = |from, term, index| Message { from, term, index, log_term: index, ..Message::new(MessageKind::Vote, 1) };
+    raft.receive(&Message { from: 2, term: 2, entries: entries(1, &[2]), ..Message::new(MessageKind::Append, 1) });
+    assert_eq!(raft.receive(&vote(3, 1, 9)), Some(Err(VoteRefusal::StaleTerm(2))));
+    assert_eq!(raft.receive(&vote(3, 2, 9)), Some(Err(VoteRefusal::KnowsLeader(2))));
+    assert_eq!(raft.receive(&vote(3, 3, 9)), Some(Err(VoteRefusal::Lease(2))));
+    (0..raft.config().election_tick).for_each(|_| raft.tick());
+    assert_eq!(raft.receive(&vote(3, 9, 1)), Some(Err(VoteRefusal::OlderLog { candidate: (1, 1), voter: (2, 1) })));
+    assert_eq!(raft.receive(&vote(2, 9, 2)), Some(Ok(())));
+    assert_eq!(raft.receive(&vote(3, 9, 9)), Some(Err(VoteRefusal::AlreadyVoted(2))));
 }

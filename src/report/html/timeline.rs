@@ -84,7 +84,11 @@ impl Recorder {
         let mut changed = |root| self.stamps.insert(root, view.stamp(root)) != Some(view.stamp(root));
         if changed(Root::Raft) {
             let raft = view.raft();
-            self.leader.set(now, usize::from(!raft.leader.is_empty()), format!("{}, term {}", raft.leader, raft.term));
+            self.leader.set(
+                now,
+                usize::from(!raft.leader.is_empty()),
+                format!("{}, term {}", raft.leader, raft.leaders_term()),
+            );
         }
         if changed(Root::Hosts) {
             let hosts = view.hosts();

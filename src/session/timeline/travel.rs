@@ -226,6 +226,24 @@ impl Timeline {
         Ok(())
     }
 
+    /// The time of the first event after the viewed moment at which `has_happened` returns true. It is found on a copy,
+    /// which replays the past up to the present, or runs on from the present for at most `limit`.
+    pub(crate) fn look_ahead(&self, limit: Duration, mut has_happened: impl FnMut(&Session) -> bool) -> Option<Time> {
+        let mut copy = self.session().clone();
+        let mut found = None;
+        let mut goes_on = |session: &Session| {
+            found = has_happened(session).then(|| session.world.now());
+            found.is_none()
+        };
+        if self.is_past() {
+            let script = self.script();
+            while script.step(&mut copy).ok()? && goes_on(&copy) {}
+        } else {
+            copy.run(self.now() + limit, |session| goes_on(session));
+        }
+        found
+    }
+
     /// Seeks to just after the trace record `event`, which occurred at `at`.
     ///
     /// # Errors

@@ -7,12 +7,12 @@ use crate::engine::Fingerprint;
 use crate::net::HostId;
 use crate::session::command_log::changes::Changes;
 use crate::session::{Session, TerminalId};
-use crate::swarm::api::distribution::Operation;
 use crate::swarm::api::{Answer, Failure, NoAnswer, Request, Response};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::world::World;
 use crate::swarm::world::event::ClientId;
+use crate::swarm::world::event::RequestId;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -116,6 +116,14 @@ impl Session {
         }
     }
 
+    /// Notes that a request has succeeded, so that nobody need ask what became of its write.
+    pub(in crate::session) fn confirm_write(&mut self, request: RequestId) {
+        let Some(terminal) = self.clients.get(&request.client) else { return };
+        if let Some(command) = &mut self.terminals[terminal.0].running {
+            command.unconfirmed_write.take_if(|write| *write == request);
+        }
+    }
+
     /// Sends a request of a terminal's docker client to a daemon, and follows what it writes.
     pub(in crate::session) fn call_daemon(
         &mut self,
@@ -127,7 +135,10 @@ impl Session {
     ) {
         let input = self.terminals[id.0].inputs.front().map_or(0, |input| input.index);
         self.writes.request_digest.fold_hash(&call);
-        if is_mutating(&call) {
+        if call.is_mutating() {
+            if let Some(command) = &mut self.terminals[id.0].running {
+                command.unconfirmed_write = Some(RequestId { client, number });
+            }
             self.writes.unanswered.insert((client, number), input);
             if let Some(changes) = &mut self.writes.changes {
                 changes.add_request(input, (client, number), &call, &self.world);
@@ -156,51 +167,5 @@ fn may_have_written(answer: &Answer) -> bool {
         Ok(_) => true,
         Err(Failure::Api(error)) => INDEFINITE_ERRORS.iter().any(|text| error.message.contains(text)),
         Err(Failure::NoAnswer(reason)) => *reason == NoAnswer::Died,
-    }
-}
-
-fn is_mutating(request: &Request) -> bool {
-    match request {
-        // A detached command goes on after its client has ended.
-        Request::ContainerExec(exec) => exec.detach,
-        Request::ContainerAttach { start, .. } => *start,
-        Request::Distribution(operation) => !matches!(
-            operation,
-            Operation::ForwardCredentials
-                | Operation::Present(_)
-                | Operation::Authenticate(_)
-                | Operation::PluginList
-                | Operation::DiskUsage
-        ),
-        Request::Query(_)
-        | Request::CancelInfo
-        | Request::Info
-        | Request::Version
-        | Request::Events(_)
-        | Request::SwarmInspect
-        | Request::SwarmUnlockKey
-        | Request::NodeList(_)
-        | Request::NodeInspect(_)
-        | Request::ServiceList { .. }
-        | Request::ServiceInspect { .. }
-        | Request::ServiceLogs { .. }
-        | Request::ServiceLogsNext(_)
-        | Request::ServiceLogsLeave(_)
-        | Request::TaskList(_)
-        | Request::TaskInspect(_)
-        | Request::ContainerList { .. }
-        | Request::ContainerInspect(_)
-        | Request::ContainerLogs { .. }
-        | Request::ContainerWait { .. }
-        | Request::ContainerTop { .. }
-        | Request::ImageList
-        | Request::ImageInspect(_)
-        | Request::NetworkList(_)
-        | Request::NetworkInspect { .. }
-        | Request::FileList { .. }
-        | Request::FileInspect { .. }
-        | Request::VolumeList(_)
-        | Request::VolumeInspect(_) => false,
-        _ => true,
     }
 }

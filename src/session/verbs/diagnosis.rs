@@ -159,6 +159,7 @@ impl Session {
             changed: command.changed,
             started: command.started,
             awaited: &command.awaited,
+            unconfirmed_write: command.unconfirmed_write,
         })
     }
 

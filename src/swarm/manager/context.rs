@@ -1,6 +1,7 @@
 //! A manager's interface to its host: the context that it borrows for one step, and the outputs that it returns.
 
 use super::RaftDisk;
+use super::steps::{LatestStep, Overwrite, RaftStep, RefusedVote};
 use crate::engine::{Duration, EventId, Seed, Time};
 use crate::net::{Boot, HostId, Net};
 use crate::raft::{Index, Term};
@@ -49,6 +50,7 @@ pub(crate) struct Context<'a> {
     /// Scratch space for the leader's loops, empty between steps.
     pub(crate) loops: &'a mut Outbox,
     pub(crate) packets: &'a mut PacketPool,
+    pub(crate) latest_step: &'a mut LatestStep,
     pub(crate) outputs: &'a mut VecDeque<Output>,
 }
 
@@ -93,6 +95,9 @@ pub(crate) enum Trace {
     Elected { term: Term },
     Leads { term: Term, lineage: LineageId, members: usize },
     SteppedDown { term: Term, no_quorum: bool },
+    VoteRefused(Arc<RefusedVote>),
+    Overwritten(Box<Overwrite>),
+    Proposed { call: u64, lineage: LineageId, term: Term, index: Index },
     MemberAdded { peer: HostId, members: usize },
     MemberRemoved { peer: HostId, members: usize },
     Reachable { peer: HostId, active: bool },
@@ -180,6 +185,10 @@ impl Context<'_> {
 
     pub(super) fn trace(&mut self, event: Trace) {
         self.emit(Output::Trace(event));
+    }
+
+    pub(super) fn step(&mut self, step: RaftStep) {
+        self.latest_step.note(self.now, self.host, step);
     }
 
     pub(super) fn audit(&mut self, evidence: Audit) {

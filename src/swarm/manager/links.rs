@@ -105,7 +105,7 @@ impl Manager {
             && raft.leader() != crate::raft::NONE
             && elapsed < raft.config().election_tick;
         let is_transfer = message.kind == MessageKind::TimeoutNow;
-        self.raft.receive(message);
+        self.receive_observed(message, cx);
         if is_transfer && self.raft.term() > term {
             self.transfer_term = Some(self.raft.term());
         }

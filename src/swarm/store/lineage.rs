@@ -22,6 +22,8 @@ pub struct Lineage {
     states: VecDeque<Arc<State>>,
     /// The term and proposal ID (0 for none) of each entry, starting at index 1.
     entries: EntryLog,
+    /// The lineage that this one was forked from, and the last index that the two share.
+    pub(crate) parent: Option<(LineageId, u64)>,
 }
 
 /// An entry's term and proposal ID.
@@ -92,9 +94,19 @@ impl Lineage {
         }
     }
 
-    /// Copies the lineage up to `commit`, for force-new-cluster or a restored backup.
-    pub fn fork(&self, commit: u64) -> Self {
-        let mut fork = self.clone();
+    /// The term of the entry that was applied at `index`.
+    pub(crate) fn term_at(&self, index: u64) -> Option<u64> {
+        Some(self.entries.get(usize::try_from(index.checked_sub(1)?).ok()?)?.0)
+    }
+
+    /// The term of the last applied entry, or 0.
+    pub(crate) fn last_term(&self) -> u64 {
+        self.term_at(self.entries.len() as u64).unwrap_or(0)
+    }
+
+    /// Copies the lineage `id` up to `commit`, for force-new-cluster or a restored backup.
+    pub fn fork(&self, id: LineageId, commit: u64) -> Self {
+        let mut fork = Self { parent: Some((id, commit)), ..self.clone() };
         fork.entries.truncate(usize::try_from(commit).expect("limits keep the log short"));
         fork.states.retain(|state| state.index <= commit);
         fork

@@ -27,6 +27,12 @@ pub enum ProposalKind {
     Changes(Vec<(Change, ChangeReason)>),
 }
 
+impl PartialEq for Proposal {
+    fn eq(&self, other: &Self) -> bool {
+        self.id == other.id
+    }
+}
+
 impl Payload for Arc<Proposal> {
     type State = Arc<State>;
 

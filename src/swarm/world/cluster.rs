@@ -70,6 +70,7 @@ impl Host {
                 self.run.blocked.push((request_id, request.clone()));
             }
             _ if !has_lock && self.must_wait_for_lock(request) => {
+                env.request_queued(request_id, request);
                 self.line.push_back((
                     request_id.client,
                     request_id.number,

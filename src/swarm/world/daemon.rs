@@ -69,6 +69,7 @@ impl Host {
             DaemonState::Running if self.serves => self.dispatch(request_id, request, false, env),
             // The socket accepts connections before the daemon serves them.
             DaemonState::Starting | DaemonState::Running => {
+                env.request_queued(request_id, request);
                 self.early.push((client, number, request.clone(), env.kernel.origin().landmark));
             }
             DaemonState::Off | DaemonState::Stopped => {
@@ -81,6 +82,7 @@ impl Host {
     /// Serves a request. `has_lock` is set if it has already waited for the swarm lock.
     pub(super) fn dispatch(&mut self, request_id: RequestId, request: &Arc<Request>, has_lock: bool, env: &mut Env) {
         env.changes.containers += 1;
+        env.request_served(request_id, request);
         match self.with_daemon(env, |daemon| daemon.handle(request_id, request)) {
             Handling::Completed(response) => env.reply(request_id, response),
             Handling::Started(Ok(())) => {}

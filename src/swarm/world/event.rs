@@ -7,6 +7,7 @@ use crate::swarm::agent::AgentTimer;
 use crate::swarm::api::{Answer, Request};
 use crate::swarm::ca::{RenewerTimer, RootCa};
 pub use crate::swarm::client::ClientId;
+pub(crate) use crate::swarm::client::RequestId;
 use crate::swarm::component::LeaderTimer;
 use crate::swarm::daemon::EngineTimer;
 use crate::swarm::dispatcher::{ToAgent, ToDispatcher};

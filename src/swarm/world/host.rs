@@ -4,7 +4,7 @@ use super::Env;
 use super::agent::SessionFailures;
 use super::cluster::{Call, LogStream, NodeRun, NotStarted, RoleChange};
 use super::disk::Disk;
-use super::event::{Body, ClientId, Event, Packet};
+use super::event::{Body, ClientId, Event, Packet, RequestId};
 use super::record::TraceEvent;
 use crate::engine::{Duration, EventId, Time};
 use crate::net::{Boot, HostId};
@@ -196,9 +196,19 @@ impl Host {
         self.boot == boot && self.daemon == DaemonState::Running
     }
 
+    /// Whether a request waits for the daemon to start or resume, or for the swarm lock.
+    pub(super) fn has_queued(&self, id: RequestId) -> bool {
+        let is_deferred = |event: &Event| matches!(*event, Event::Request { client, number, .. } if RequestId { client, number } == id);
+        self.early.iter().chain(&self.line).any(|&(client, number, ..)| RequestId { client, number } == id)
+            || self.deferred.iter().any(is_deferred)
+    }
+
     /// Handles an event of this host.
     pub fn handle(&mut self, event: Event, env: &mut Env) {
         if self.paused {
+            if let Event::Request { client, number, ref body, .. } = event {
+                env.request_queued(RequestId { client, number }, body);
+            }
             return self.defer(event);
         }
         match event {

@@ -1,5 +1,6 @@
 //! Connects a host to its manager: passes events in and executes the manager's outputs.
 
+use super::client_writes::EntryId;
 use super::cluster::{dial_error, pending_recovery};
 use super::event::{Body, ControlRequest, Event, JoinRequest, Packet};
 use super::record::TraceEvent;
@@ -13,6 +14,7 @@ use crate::swarm::component::LeaderTimer;
 use crate::swarm::daemon::events;
 use crate::swarm::logbroker::Subscriber;
 use crate::swarm::manager::context::{Audit, Context, Output, Storage, Trace};
+use crate::swarm::manager::steps::{Overwrite, RaftStep};
 use crate::swarm::manager::{Input, Manager, Peer, ReplyTarget};
 use crate::swarm::object::{Id, NodeKey};
 use crate::swarm::store::ProposalKind;
@@ -59,6 +61,7 @@ impl Host {
             lineages: &mut env.lineages,
             loops: &mut env.outbox,
             packets: &mut env.packets,
+            latest_step: &mut env.latest_raft_step,
             outputs: &mut env.manager_outputs,
         };
         Some((manager, context))
@@ -284,6 +287,17 @@ fn trace(source: &Host, event: Trace, env: &mut Env) {
         }
         Trace::Leads { term, lineage, members } => TraceEvent::Leads { host, term, lineage, members },
         Trace::SteppedDown { term, no_quorum } => TraceEvent::SteppedDown { host, term, no_quorum },
+        Trace::VoteRefused(refused) => return env.remark(TraceEvent::VoteRefused(refused)),
+        Trace::Overwritten(overwrite) => {
+            let Some(lineage) = source.manager.as_ref().map(|manager| manager.lineage) else { return };
+            let entry = EntryId { lineage, term: overwrite.entry.term, index: overwrite.entry.index };
+            let overwrite = Arc::new(Overwrite { command: env.command_behind(entry), ..*overwrite });
+            env.latest_raft_step.note(env.kernel.now(), host, RaftStep::Overwrote(overwrite.clone()));
+            return env.remark(TraceEvent::Overwritten(overwrite));
+        }
+        Trace::Proposed { call, lineage, term, index } => {
+            return env.write_proposed(call, EntryId { lineage, term, index });
+        }
         Trace::MemberAdded { peer, members } => TraceEvent::MemberAdded { host, peer, members },
         Trace::MemberRemoved { peer, members } => TraceEvent::MemberRemoved { host, peer, members },
         Trace::Reachable { peer, active } => {

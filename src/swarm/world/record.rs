@@ -4,6 +4,7 @@ use super::fault::Fault;
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
 use crate::swarm::api;
+use crate::swarm::manager::steps::{Overwrite, RefusedVote};
 use crate::swarm::object::{
     Id, Mode, NodeKey, NodeState, PortConfig, Role, ServiceKey, TaskKey, TaskState, UpdateFailures, UpdateState,
 };
@@ -321,6 +322,10 @@ pub enum TraceEvent {
         /// The command as typed.
         line: Arc<str>,
     } = 35,
+    /// Not part of the fingerprint.
+    VoteRefused(Arc<RefusedVote>) = 36,
+    /// Not part of the fingerprint.
+    Overwritten(Arc<Overwrite>) = 37,
 }
 
 impl TraceEvent {
@@ -348,6 +353,8 @@ impl TraceEvent {
             TraceEvent::Elected { .. } => "elected",
             TraceEvent::Leads { .. } => "leads",
             TraceEvent::SteppedDown { .. } => "stepped_down",
+            TraceEvent::VoteRefused(_) => "vote_refused",
+            TraceEvent::Overwritten(_) => "overwritten",
             TraceEvent::Reachable { .. } => "reachable",
             TraceEvent::Node { .. } => "node",
             TraceEvent::NodeWanted { .. } => "node_wanted",
@@ -403,6 +410,8 @@ impl Hash for TraceEvent {
             | TraceEvent::Note { .. }
             | TraceEvent::NodeRemoved { .. }
             | TraceEvent::NodeWanted { .. }
+            | TraceEvent::VoteRefused(_)
+            | TraceEvent::Overwritten(_)
             | TraceEvent::ServiceRemoved { .. } => {}
             TraceEvent::Candidate { host, term, .. }
             | TraceEvent::Elected { host, term }

@@ -96,6 +96,9 @@ impl World {
         let (host, env) = (&self.hosts[id.index()], &mut self.env);
         let after = host.manager.as_ref().map(Manager::outlook);
         env.changes.raft += 1;
+        if before.zip(after).is_some_and(|(before, after)| before.agrees_with(&after)) {
+            return;
+        }
         if [before, after].into_iter().flatten().any(|summary| summary.leads) {
             env.changes.reported += 1;
         }

@@ -244,6 +244,8 @@ impl World {
             databases: Arc::default(),
             injections: Arc::default(),
             edits: Arc::default(),
+            client_writes: Arc::default(),
+            latest_raft_step: Default::default(),
             rules: Rules::CURRENT,
             assumptions: Arc::default(),
         };

@@ -68,6 +68,14 @@ impl World {
         self.env.lineages[lineage.0 as usize].latest()
     }
 
+    /// The lineages from which one was forked, nearest first, each with the last index that it shares with that one.
+    pub(crate) fn ancestors(&self, lineage: LineageId) -> impl Iterator<Item = (LineageId, u64)> {
+        let parent = |lineage: LineageId| self.env.lineages[lineage.0 as usize].parent;
+        std::iter::successors(parent(lineage), move |(nearer, shared)| {
+            parent(*nearer).map(|(further, index)| (further, index.min(*shared)))
+        })
+    }
+
     /// This world as if only one swarm had managers, so that the leader, the Raft members and the quorum are that
     /// swarm's. It is for reading, and must not be run.
     pub(crate) fn only(&self, swarm: &Swarm) -> Cow<'_, World> {

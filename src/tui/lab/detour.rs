@@ -24,6 +24,14 @@ impl Lab {
         self.departure.is_some()
     }
 
+    /// The timeline of the script: the present one, or the one that a detour has left.
+    pub(super) fn script_timeline(&self) -> &Timeline {
+        match &self.departure {
+            Some(departure) if self.narration.is_left(&self.timeline) => &departure.timeline,
+            _ => &self.timeline,
+        }
+    }
+
     /// Whether there is a script to return to. An attempt with a student id has none, since a return would erase its hints.
     pub(super) fn has_script(&self) -> bool {
         match &self.lesson {

@@ -7,6 +7,7 @@ use crate::tui::layout::Layout;
 use crate::tui::pane::footer::{Hint, Status, cluster_details};
 use crate::tui::pane::views;
 use crate::tui::theme::StyleRole;
+use crate::tui::view::RAFT;
 
 impl Lab {
     pub(super) fn status(&self, layout: &Layout) -> Status {
@@ -36,7 +37,13 @@ impl Lab {
         let page_hint = self.page_hint(layout);
         let mut hints = match (self.focus, &self.lesson) {
             _ if self.shows_slide() && self.is_on_detour() => Vec::new(),
-            _ if self.shows_slide() => self.narration.hints(&self.keymap, &self.timeline, self.clock.running),
+            _ if self.shows_slide() => {
+                let mut hints = self.narration.hints(&self.keymap, &self.timeline, self.clock.running);
+                if self.views.current == RAFT {
+                    hints.push(Hint::new(&self.keymap.key_of(Action::StepOn), t!(raft_hint_step)));
+                }
+                hints
+            }
             (Focus::View, _) => {
                 let cx = views::Context { labels: self.labels, keymap: &self.keymap, timeline: &self.timeline };
                 self.views.hints(cx, self.zoomed, self.speed() > 0)

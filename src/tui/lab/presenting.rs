@@ -110,7 +110,7 @@ impl Lab {
     pub(in crate::tui) fn step_view(&self) -> (Option<usize>, Option<Tab>) {
         match self.lesson() {
             Some(presenter) => (presenter.position().0, presenter.tab()),
-            None => self.narration.step_view(&self.timeline),
+            None => self.narration.step_view(self.script_timeline()),
         }
     }
 

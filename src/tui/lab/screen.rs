@@ -86,13 +86,7 @@ impl Lab {
             _ => layout::least_console_rows(screen, self.focus),
         };
         let console = match slide {
-            Some(slide) => {
-                let slides = self.narration.slides(&self.timeline);
-                Rows {
-                    preferred: SlideView::tallest(slides, self.labels.locale(), screen.width),
-                    ..slide.rows(screen.width)
-                }
-            }
+            Some(slide) => self.slide_rows(&slide, screen),
             None => self.console.rows(self.console_context(), idle_rows),
         };
         // On a small terminal, two runs and their metrics need the rows of the idle prompt.
@@ -107,6 +101,19 @@ impl Lab {
             zoomed: self.zoomed || is_crowded || self.shows_help(),
         };
         layout::divide(screen, &needs)
+    }
+
+    /// A slide keeps the height of the tallest stop, except for the empty rows that the view needs. The cluster needs
+    /// none, because it chooses a form that fits.
+    fn slide_rows(&self, slide: &SlideView, screen: Rect) -> Rows {
+        let (slides, locale) = (self.narration.slides(&self.timeline), self.labels.locale());
+        let mut preferred = SlideView::tallest(slides, locale, screen.width);
+        if self.views.current != CLUSTER {
+            let taken = (self.header().rows(screen) + 1).saturating_add(self.view_rows(screen).preferred);
+            let spare = screen.height.saturating_sub(taken);
+            preferred = preferred.min(spare.max(slide.filled_rows(slides, locale, screen.width)));
+        }
+        Rows { preferred, ..slide.rows(screen.width) }
     }
 
     /// The rows from which the cluster's form is chosen, if it has to keep that form.

@@ -1,11 +1,15 @@
 //! Moves through the timeline: stepping, seeking, undo, fork and marks.
 
-use crate::engine::{EventId, Record, Time};
+use crate::engine::{Duration, EventId, Record, Time};
 use crate::i18n::t;
 use crate::session::TravelError;
 use crate::swarm::world::record::TraceEvent;
 use crate::tui::events::{describe_record, is_turning_point};
 use crate::tui::lab::Lab;
+use crate::tui::view::RAFT;
+
+/// How far a key runs on from the present. A steady cluster has no next event.
+const RUN_ON: Duration = Duration::from_minutes(2);
 
 impl Lab {
     /// Like [`Self::after_seek`], after the present has been replaced.
@@ -46,7 +50,60 @@ impl Lab {
         }
     }
 
+    /// Whether the lab has a future. A trial and an excerpt end where they were recorded.
+    fn can_run_on(&self) -> bool {
+        !self.timeline.is_read_only() && self.suspended.is_none()
+    }
+
+    /// Runs the present up to `time`, or for [`RUN_ON`], and pauses.
+    fn run_on(&mut self, time: Option<Time>) {
+        self.footer.message = None;
+        self.pass(time.map_or(RUN_ON, |time| time - self.timeline.now()));
+        self.after_seek(Ok(()));
+    }
+
+    /// Seeks to the next or the previous vote, append, commit or change of role. The Raft view says what it was.
+    pub(in crate::tui) fn step_raft(&mut self, back: bool) {
+        let (steps, now) = (&self.timeline.session().world().env.latest_raft_step, self.timeline.now());
+        if back {
+            return match steps.before(now).filter(|at| *at >= self.timeline.start_time()) {
+                Some(at) => self.seek(at),
+                None => self.say(self.labels.nothing_before.to_owned()),
+            };
+        }
+        let latest = steps.time();
+        let next = self.timeline.look_ahead(RUN_ON, |session| session.world().env.latest_raft_step.time() != latest);
+        if !self.can_run_on() {
+            return self.seek(next.unwrap_or(Time::MAX));
+        }
+        self.run_on(next);
+        if next.is_none() {
+            self.say(self.labels.render(&t!(raft_no_step, time = self.timeline.now() - now)));
+        }
+    }
+
+    /// Runs the present to its next key event.
+    fn run_to_key_event(&mut self) {
+        let (start, now) = (self.timeline.session().world().env.trace.mark(), self.timeline.now());
+        let mut seen = start;
+        let next = self.timeline.look_ahead(RUN_ON, |session| {
+            let trace = &session.world().env.trace;
+            trace.since(std::mem::replace(&mut seen, trace.mark())).any(|record| is_turning_point(&record.what))
+        });
+        self.run_on(next);
+        let found = self.timeline.present().world().env.trace.since(start).find(|it| is_turning_point(&it.what));
+        let (followed, message) = match found.map(|record| self.target_of(record)) {
+            Some((event, _, text)) => (Some(event), text),
+            None => (None, self.labels.render(&t!(raft_no_key_event, time = self.timeline.now() - now))),
+        };
+        self.views.followed = followed;
+        self.footer.message.get_or_insert(message);
+    }
+
     pub(in crate::tui) fn step(&mut self, back: bool) {
+        if self.views.current == RAFT {
+            return self.step_raft(back);
+        }
         let before = self.timeline.session().world().env.trace.pushed();
         let result = if back { self.timeline.step_back() } else { self.timeline.step_on() };
         self.after_seek(result);
@@ -71,6 +128,9 @@ impl Lab {
 
     /// Seeks to the next or the previous key event.
     pub(in crate::tui) fn seek_key_event(&mut self, back: bool) {
+        if !back && self.can_run_on() {
+            return self.run_to_key_event();
+        }
         let present = self.timeline.present().world();
         let mut later = present.env.trace.since(self.timeline.session().world().env.trace.mark());
         if !back {

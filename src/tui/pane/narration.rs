@@ -61,6 +61,11 @@ impl Narration {
         !self.slides.is_empty()
     }
 
+    /// Whether the user has changed the run of a presentation.
+    pub fn is_left(&self, timeline: &Timeline) -> bool {
+        self.is_presentation() && !self.is_scenario_run(timeline)
+    }
+
     pub fn set_finding(&mut self, text: &str) {
         self.finding = Some(on_one_line(text));
     }

@@ -52,10 +52,18 @@ impl SlideView {
         Self::at(slides, index, is_start.then_some(about), session.position(), locale)
     }
 
-    /// The rows of the tallest stop, which every stop is given.
+    /// The rows of the tallest stop, which every stop is given if the view can spare them.
     pub fn tallest(slides: &[Slide], locale: Locale, width: u16) -> u16 {
-        let stop = |(index, slide): (usize, &Slide)| Self::at(slides, index, None, slide.position, locale);
-        slides.iter().enumerate().map(stop).map(|view| view.rows(width).preferred).max().unwrap_or(0)
+        (0..slides.len()).map(|index| Self::rows_of_stop(slides, index, locale, width)).max().unwrap_or(0)
+    }
+
+    /// The rows that this slide fills by the time it has reached its stop.
+    pub fn filled_rows(&self, slides: &[Slide], locale: Locale, width: u16) -> u16 {
+        Self::rows_of_stop(slides, self.number - 1, locale, width)
+    }
+
+    fn rows_of_stop(slides: &[Slide], index: usize, locale: Locale, width: u16) -> u16 {
+        Self::at(slides, index, None, slides[index].position, locale).rows(width).preferred
     }
 
     fn at(slides: &[Slide], index: usize, about: Option<&str>, position: u64, locale: Locale) -> Self {

@@ -65,7 +65,7 @@ fn properties(cx: &ViewContext<'_>, snapshot: &ClusterSnapshot) -> Vec<(String, 
     let leader = if raft.leader.is_empty() { labels.no_leader.to_owned() } else { raft.leader.to_string() };
     let up = snapshot.hosts.iter().filter(|host| host.daemon && !host.paused).count();
     let mut properties = vec![
-        (labels.leader.to_owned(), format!("{leader}, {}", labels.render(&t!(ui_term, term = raft.term)))),
+        (labels.leader.to_owned(), format!("{leader}, {}", labels.render(&t!(ui_term, term = raft.leaders_term())))),
         (labels.hosts_up.to_owned(), format!("{up}/{}", snapshot.hosts.len())),
     ];
     let reported = snapshot.services.as_deref().map_or(&[][..], Vec::as_slice).iter();

@@ -7,16 +7,17 @@ mod log;
 use super::ViewContext;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
-use crate::observe::entries;
+use crate::observe::{entries, raft_steps};
 use crate::raft::{EntryKind, Log, MemberId, NONE, Role};
 use crate::swarm::manager::Manager;
+use crate::swarm::manager::steps::RefusedVote;
 use crate::swarm::world::Host;
 use crate::swarm::world::quorum::RaftMember;
 use crate::tui::canvas::{Canvas, Subject, columns};
 use crate::tui::layout::Rows;
 use crate::tui::messages::Messages;
 use crate::tui::table::{Columns, below, indented, row};
-use crate::tui::text::wrap_line;
+use crate::tui::text::wrap_to_rows;
 use crate::tui::theme::{Glyphs, StyleRole};
 use diagram::Diagram;
 use ratatui::layout::Rect;
@@ -29,6 +30,9 @@ const WIDE: u16 = 100;
 
 /// The height of the smallest useful pane, with its border.
 const SMALL_PANE: u16 = 4;
+
+/// For how many ticks of a candidacy the reason for a refused vote stands in place of the summary.
+const REFUSAL_SHOWN_TICKS: u32 = 3;
 
 /// A Raft member with its host's state.
 struct MemberRow<'a> {
@@ -69,6 +73,10 @@ impl<'a> MemberRow<'a> {
 
     fn voted_for(&self, candidate: &MemberRow<'_>) -> bool {
         self.term() == candidate.term() && self.manager().is_some_and(|manager| manager.raft.vote() == candidate.id())
+    }
+
+    fn has_committed_in_term(&self) -> bool {
+        self.manager().is_some_and(|manager| manager.raft.log().matches(manager.raft.commit(), manager.raft.term()))
     }
 
     /// The time left on its election timer, if that is running. A Raft tick is one second.
@@ -136,7 +144,8 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     let diagram = Diagram::new(cx, &members);
     // An uncommitted entry matters more than the diagram, if only one of them fits.
     let beside_log = area.height.saturating_sub(log::rows(&members) + 2);
-    let prefers_log = (count + 1..diagram.height()).contains(&beside_log) && log::stranded_entry(&members).is_some();
+    let has_conflict = log::stranded_entry(&members).is_some() || raft_steps::current_overwrite(cx.world).is_some();
+    let prefers_log = (count + 1..diagram.height()).contains(&beside_log) && has_conflict;
     let top = if diagram.fits(area) && !prefers_log {
         diagram.draw(canvas, area);
         diagram.height()
@@ -153,15 +162,18 @@ pub fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect) {
     // The log of a manager that has missed entries matters more than the text.
     let kept_for_log =
         if has_stale_log(&members) && rest.height >= log::rows(&members) { log::rows(&members) } else { 0 };
-    for (text, style) in broken.into_iter().chain(waiting).chain([(summary(cx, &members), StyleRole::Strong)]) {
+    let mut texts = Vec::from_iter(broken);
+    if let Some(step) = raft_steps::current(cx.world) {
+        texts.insert(0, (step, StyleRole::Strong));
+    } else {
+        texts.extend(waiting.into_iter().chain([(between_steps(cx, &members), StyleRole::Strong)]));
+    }
+    for (text, style) in texts {
         let rows = rest.height - kept_for_log;
         if rows == 0 {
             break;
         }
-        let mut lines = wrap_line(&cx.words.render(&text), usize::from(area.width.saturating_sub(2)));
-        // The last row takes all remaining text, so that it ends in an ellipsis.
-        let tail = lines.split_off(lines.len().min(rows.into()).saturating_sub(1)).join(" ");
-        for line in lines.iter().chain([&tail]) {
+        for line in &wrap_to_rows(&cx.words.render(&text), area.width.saturating_sub(2).into(), rows.into()) {
             let mut text_area = indented(rest);
             if rest.height == 1 {
                 // No row is left for the log, or for a note about it.
@@ -189,8 +201,9 @@ fn draw_panes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, mut area: Rect, mem
     let has_messages = !flight::in_flight(cx).is_empty();
     let wide = has_messages && area.width >= WIDE && area.height >= log_rows + 2;
     if area.height >= log_rows {
-        let height = if area.height < log_rows + 2 + SMALL_PANE { area.height } else { log_rows + 2 };
         let width = if wide { area.width * 3 / 5 } else { area.width };
+        let preferred = log_rows + 2 + u16::from(log::has_long_note(cx, members, width));
+        let height = if area.height < preferred + SMALL_PANE { area.height } else { preferred };
         log::draw(cx, canvas, Rect { width, height, ..area }, members);
         if wide {
             flight::draw(cx, canvas, Rect { x: area.x + width, width: area.width - width, height, ..area }, members);
@@ -220,6 +233,29 @@ fn member_name(members: &[MemberRow<'_>], id: MemberId) -> String {
 pub(in crate::tui) fn election_summary(cx: &ViewContext<'_>) -> Option<String> {
     let members = member_rows(cx);
     (!members.is_empty()).then(|| cx.words.render(&summary(cx, &members)))
+}
+
+/// The step of Raft that has just been taken, or else what [`between_steps`] says.
+fn commentary(cx: &ViewContext<'_>, members: &[MemberRow<'_>]) -> Text {
+    raft_steps::current(cx.world).unwrap_or_else(|| between_steps(cx, members))
+}
+
+/// Why a new candidate has been refused a vote, or else the [`summary`].
+fn between_steps(cx: &ViewContext<'_>, members: &[MemberRow<'_>]) -> Text {
+    match recent_refusal(members) {
+        Some(refused) => raft_steps::with_reason(raft_steps::refusal(cx.world, refused)),
+        None => summary(cx, members),
+    }
+}
+
+fn recent_refusal<'a>(members: &[MemberRow<'a>]) -> Option<&'a RefusedVote> {
+    let candidates = members.iter().filter(|member| member.role() == Some(Role::Candidate));
+    let candidate = candidates.max_by_key(|member| member.term())?;
+    if candidate.manager()?.raft.election_elapsed() >= REFUSAL_SHOWN_TICKS {
+        return None;
+    }
+    let mut voters = members.iter().filter(|member| member.up).filter_map(MemberRow::manager);
+    voters.find_map(|voter| voter.refusal(candidate.host.id, candidate.term()))
 }
 
 /// Explains how the leader was elected, or why there is none.
@@ -261,6 +297,7 @@ fn summary(cx: &ViewContext<'_>, members: &[MemberRow<'_>]) -> Text {
         _ if !member.up => t!(ui_leader_paused, leader),
         _ if !reaches_majority(member) => t!(ui_leader_isolated, leader),
         _ if members.len() == 1 => t!(ui_leader_alone, leader, term),
+        None if !member.has_committed_in_term() => t!(raft_leader_new, leader, term),
         None if !cut_off.is_empty() => t!(picture_leader_cut_off, leader, term, peers = Text::list(&cut_off)),
         None => t!(ui_leader_stable, leader, term),
         Some(election) => {

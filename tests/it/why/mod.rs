@@ -31,3 +31,4 @@ mod sufficiency;
 mod tasks;
 mod updates;
 mod verdicts;
+mod writes;

@@ -51,6 +51,9 @@ raft_heartbeat = heartbeat
 raft_voteRequested = vote requested
 raft_voteGranted = vote granted
 raft_voteDenied = vote denied
+raft_voteRefused = no vote ({ $refusal })
+raft_previous_step = Previous step of Raft (,)
+raft_next_step = Next step of Raft (.)
 raft_lost = messages are lost
 link_between = Link from { $from } to { $to }
 

@@ -52,6 +52,9 @@ raft_heartbeat = heartbeat
 raft_voteRequested = запрос голоса
 raft_voteGranted = голос отдан
 raft_voteDenied = отказ
+raft_voteRefused = голос не отдан ({ $refusal })
+raft_previous_step = Предыдущий шаг Raft (,)
+raft_next_step = Следующий шаг Raft (.)
 raft_lost = сообщения теряются
 link_between = Канал от { $from } к { $to }
 

@@ -7,6 +7,7 @@ import { Canvas } from "./Canvas";
 import { useMenu } from "./FaultMenu";
 import { Logs } from "./Logs";
 import { OverlaysView } from "./Overlays";
+import { RaftSwitch } from "./RaftSteps";
 import { Legend, Status } from "./Summary";
 import { Starter, TrafficSwitches } from "./Switches";
 import "./diagram.css";
@@ -21,6 +22,7 @@ export function DiagramView({ lab, picture }: Props) {
   const { cluster, timeline } = picture;
   // A lesson and a scenario say themselves what to do next.
   const isFree = !lab.lesson && !lab.origin.scenario && !timeline.past;
+  const offersLogs = !lab.lesson && !picture.slide && !picture.isOnDetour && cluster.raftLinks.length > 0;
   return (
     // biome-ignore lint/a11y/useKeyWithClickEvents: the buttons inside turn keys into clicks
     <section class="diagram" aria-label={t("diagram")} onClick={onClick}>
@@ -32,11 +34,12 @@ export function DiagramView({ lab, picture }: Props) {
         isPresented={lab.presenting.value}
         reservations={picture.reservations}
       />
-      {picture.logs && <Logs logs={picture.logs} />}
+      {picture.logs && <Logs lab={lab} logs={picture.logs} />}
       {picture.overlays && <OverlaysView overlays={picture.overlays} cluster={cluster} />}
       <Legend cluster={cluster}>
         {isFree && <TrafficSwitches lab={lab} switches={picture.switches} />}
         {isFree && cluster.swarms.length > 0 && !cluster.services.length && <Starter lab={lab} />}
+        {offersLogs && <RaftSwitch lab={lab} isOn={picture.logs !== null} />}
         {picture.reservations.length > 0 && <span class="tag-quiet">{t("reserved_about")}</span>}
       </Legend>
       {menu}

@@ -1,13 +1,15 @@
 // The same entries of each manager's Raft log, as cells that show their term, and the content of one entry.
 
 import type { NamedEntry, RaftLogs } from "../generated";
+import type { Lab } from "../lab/lab";
 import { t } from "../messages";
+import { RaftSteps } from "./RaftSteps";
 import "./logs.css";
 
 /** The number of `term-N` classes. */
 const TERM_COLOURS = 5;
 
-export function Logs({ logs: { indexes, managers, named } }: { logs: RaftLogs }) {
+export function Logs({ lab, logs: { indexes, managers, named, commentary } }: { lab: Lab; logs: RaftLogs }) {
   return (
     <section class="raft-logs" aria-label={t("logs")}>
       <table>
@@ -36,7 +38,10 @@ export function Logs({ logs: { indexes, managers, named } }: { logs: RaftLogs })
           ))}
         </tbody>
       </table>
-      {named && <Named entry={named} total={managers.length} />}
+      <div class="raft-notes">
+        {named && <Named entry={named} total={managers.length} />}
+        <RaftSteps lab={lab} commentary={commentary} />
+      </div>
     </section>
   );
 }

@@ -190,11 +190,12 @@ export function RaftLinks({ arcs }: { arcs: RaftArc[] }) {
   const order = (arc: RaftArc) => Number(arc.link.message !== "idle");
   return arcs
     .toSorted((a, b) => order(a) - order(b))
-    .map(({ link: { from, to, message }, points, reached, span, wall, badge }) => {
+    .map(({ link: { from, to, message, refusal }, points, reached, span, wall, badge }) => {
       const glyph = MESSAGE_GLYPHS[message];
-      const label = `${t("link_between", { from, to })}: ${t(`raft_${message}`)}`;
+      const name = refusal ? t("raft_voteRefused", { refusal }) : t(`raft_${message}`);
+      const label = `${t("link_between", { from, to })}: ${name}`;
       const hasRoom = span > 170 && arcs.length <= 3;
-      const text = hasRoom && message !== "lost" ? t(`raft_${message}`) : undefined;
+      const text = hasRoom && message !== "lost" ? (refusal ?? name) : undefined;
       return (
         <g key={[from, to].sort().join(" ")} class={`link link-${message}`} {...target({ link: [from, to] })}>
           <title>{label}</title>

@@ -14,6 +14,7 @@ use crate::observe::why::base::finding::{
 use crate::observe::why::base::partition;
 use crate::observe::why::chain::cluster::election::several_leaders;
 use crate::observe::why::rules::advice::caution;
+use crate::observe::why::rules::cluster::forced;
 use crate::observe::why::rules::cluster::membership;
 use crate::observe::why::rules::services::stack;
 use crate::observe::why::trials::forecast::Forecast;
@@ -65,6 +66,7 @@ impl Answer<'_> {
         others.extend(findings.filter(|finding| finding.severity != Severity::Status));
         let mut out = self.with_others(first, others, &forecast);
         if matches!(self.subject, "quorum" | "leader" | "last") {
+            out.extend(forced::remark(self.cx));
             out.extend(partition::prompt_advice(self.cx).map(Line::Note));
         }
         out

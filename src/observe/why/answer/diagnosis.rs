@@ -14,7 +14,7 @@ use crate::observe::why::base::finding::{Finding, Severity, argument, message_id
 use crate::observe::why::base::focus;
 use crate::observe::why::base::question::Question;
 use crate::observe::why::chain::subject::Subject;
-use crate::observe::why::rules::cluster::{node, quorum};
+use crate::observe::why::rules::cluster::{forced, node, quorum};
 use crate::observe::why::rules::commands::{command, ping};
 use crate::observe::why::rules::networking::network;
 use crate::observe::why::rules::requests::{gap, request};
@@ -111,6 +111,11 @@ fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, E
         let finding =
             if number.is_some() { gap::diagnose_past(cx, &trace) } else { request::diagnose_last(cx, &trace) };
         return Ok(answer.with_path(vec![finding], events));
+    }
+    if cx.service(name).is_none()
+        && let Some(missing) = forced::missing_object(cx, name)
+    {
+        return Ok(arrangement::three_parts(cx, missing));
     }
     if let Ok(subject) = Subject::find(&cx.history, name) {
         let findings = subject_findings(cx, assessment, &subject, name);

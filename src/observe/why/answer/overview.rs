@@ -11,6 +11,7 @@ use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::{Explanation, Line};
 use crate::observe::why::base::finding::{Alternative, Finding, Level, Severity, message_id};
 use crate::observe::why::base::partition::prompt_advice;
+use crate::observe::why::rules::cluster::forced;
 use crate::observe::why::trials::repair::{self, Advised};
 use crate::shell::quote;
 use crate::swarm::object::NodeState;
@@ -45,6 +46,7 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
         }
         None => out.append(three_parts(cx, nothing_found())),
     }
+    out.extend(forced::remark(cx));
     out.extend(prompt_advice(cx).map(Line::Note));
     for other in others {
         let [services, control_plane] = other.verdicts().map(Verdict::text);

@@ -6,17 +6,20 @@ use crate::observe::why::base::finding::message_id;
 use crate::observe::why::trials::plan::without_ssh;
 
 /// The advice that ends by saying what its query shows.
-const INTRODUCTIONS: [&str; 11] = [
+const INTRODUCTIONS: [&str; 14] = [
     "next_await_replacement",
     "next_check_and_repeat",
+    "next_check_write",
     "next_cpu_use",
     "next_events",
     "next_image_times",
+    "next_keep_write",
     "next_leave_removed",
     "next_longer_heartbeat",
     "next_name_subject",
     "next_obeyed_spec",
     "next_on_manager",
+    "next_repeat_write",
     "next_setting",
 ];
 

@@ -17,6 +17,7 @@ use crate::swarm::daemon::health::Health;
 use crate::swarm::network::record::Endpoint;
 use crate::swarm::object::{Network, NetworkKey, Node, Service, ServiceKey, Task, TaskState};
 use crate::swarm::store::{ChangeReason, State};
+use crate::swarm::world::event::RequestId;
 use crate::swarm::world::quorum::{Quorum, RaftMember};
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::swarms::Swarm;
@@ -44,6 +45,8 @@ pub(crate) struct Command<'a> {
     pub(crate) started: Time,
     /// What it still waited for when it was interrupted, in order.
     pub(crate) awaited: &'a [Awaited],
+    /// Its last request for a change, unless it has learnt that this succeeded.
+    pub(crate) unconfirmed_write: Option<RequestId>,
 }
 
 impl<'a> Command<'a> {

@@ -40,6 +40,12 @@ impl History<'_> {
             | TraceEvent::Elected { .. }
             | TraceEvent::Leads { .. }
             | TraceEvent::SteppedDown { .. } => self.cause_of_election(at).or_else(|| self.record_of_cause(at)),
+            TraceEvent::VoteRefused(refused) => self.before(at, |event| {
+                matches!(event, TraceEvent::Candidate { host, term, .. } if (*host, *term) == (refused.candidate, refused.term))
+            }),
+            TraceEvent::Overwritten(overwrite) => {
+                self.before(at, |event| matches!(event, TraceEvent::Elected { host, .. } if *host == overwrite.leader))
+            }
             TraceEvent::Reachable { .. } | TraceEvent::MemberAdded { .. } | TraceEvent::MemberRemoved { .. } => {
                 self.cause_of_membership_change(at)
             }

@@ -4,3 +4,4 @@ pub(crate) mod command;
 pub(crate) mod ping;
 mod refusal;
 mod waiting;
+mod write;

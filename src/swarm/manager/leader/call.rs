@@ -62,7 +62,26 @@ pub enum ReplyTarget {
     },
 }
 
+impl ReplyTarget {
+    /// The ID that the requesting daemon has given the call.
+    fn call(self) -> u64 {
+        let (Self::Own { call } | Self::Follower { call, .. } | Self::Joiner { call, .. }) = self;
+        call
+    }
+}
+
 impl Leader {
+    /// The daemon's call that a proposal in flight serves, if any.
+    pub(in crate::swarm::manager) fn call_of(&self, proposal: u64) -> Option<u64> {
+        let turn = self.turn.as_ref().filter(|turn| turn.proposal == proposal)?;
+        Some(self.calls.get(&turn.holder.call()?)?.reply.call())
+    }
+
+    /// Whether a daemon's call waits here for its turn or its commit.
+    pub(crate) fn holds_call(&self, call: u64) -> bool {
+        self.calls.values().any(|held| held.reply.call() == call)
+    }
+
     /// Whether the allocator has changes that are not committed yet.
     fn is_allocating(&self) -> bool {
         let allocator = Writer::Allocator;

@@ -92,8 +92,12 @@ impl Host {
         warnings: Vec<String>,
         env: &mut Env,
     ) {
+        let is_write = matches!(&request, ControlRequest::Api(request) if request.is_mutating());
         let kind = CallKind::Control { request: Arc::new(request), warnings, sent_to: None };
         let call = self.open_call(request_id, kind, env);
+        if is_write {
+            env.write_requested(request_id, Some(call));
+        }
         if self.manager.as_ref().is_some_and(|manager| manager.has_lost_quorum()) {
             return self.call_done(call, Err(ApiError::grpc(Code::Unknown, NO_LEADER).into()), env);
         }

@@ -113,7 +113,7 @@ impl Host {
         let Some(node) = &mut self.disk.node else { return };
         let Some(disk) = &mut self.disk.raft else { return };
         let lineage = LineageId(u32::try_from(env.lineages.len()).expect("clusters are few"));
-        let fork = env.lineages[disk.lineage.0 as usize].fork(disk.stored.hard_state.commit);
+        let fork = env.lineages[disk.lineage.0 as usize].fork(disk.lineage, disk.stored.hard_state.commit);
         env.lineages.push(fork);
         disk.stored.force_new_cluster(disk.member, member_context(node.node, self.id));
         disk.lineage = lineage;

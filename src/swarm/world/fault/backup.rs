@@ -69,7 +69,7 @@ impl World {
         if raft.stored.voters_at_commit() == [raft.member] {
             // A sole voter continues from the backup by itself, so its history forks and later entries are lost.
             let lineage = LineageId(u32::try_from(env.lineages.len()).expect("clusters are few"));
-            let fork = env.lineages[raft.lineage.0 as usize].fork(raft.stored.hard_state.commit);
+            let fork = env.lineages[raft.lineage.0 as usize].fork(raft.lineage, raft.stored.hard_state.commit);
             env.lineages.push(fork);
             (raft.lineage, node.lineage) = (lineage, lineage);
         }

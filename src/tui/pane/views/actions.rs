@@ -14,6 +14,7 @@ use crate::tui::keymap::{Action, Keymap};
 use crate::tui::messages::Messages;
 use crate::tui::pane::footer::Hint;
 use crate::tui::pane::popup::{Popup, SeedsDialog};
+use crate::tui::view::RAFT;
 use crate::tui::view::{CLUSTER, SCHEDULER, TIME};
 use ratatui::layout::Position;
 
@@ -235,6 +236,7 @@ impl ViewPane {
             }
             CLUSTER | SCHEDULER => [(Action::Faults, t!(footer_fault)), (Action::Open, t!(ui_hint_open))],
             TIME => [(Action::Go, t!(ui_key_go)), (Action::Fork, t!(ui_key_fork))],
+            RAFT => [(Action::StepOn, t!(raft_hint_step)), (Action::Open, t!(ui_hint_open))],
             _ => [(Action::StepOn, t!(ui_hint_step)), (Action::Open, t!(ui_hint_open))],
         });
         actions.retain(|(action, _)| !timeline.is_restricted() || action.is_allowed_in_incident());

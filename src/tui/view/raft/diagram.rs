@@ -6,6 +6,7 @@
 use super::{MemberRow, ViewContext, member_name};
 use crate::i18n::t;
 use crate::observe::diagram::VOTES_SHOWN;
+use crate::observe::raft_steps;
 use crate::raft::{NONE, Role};
 use crate::swarm::world::SWARM_PORT;
 use crate::swarm::world::quorum::Quorum;
@@ -166,6 +167,8 @@ impl<'a> Diagram<'a> {
             let variants = [labels.render(&t!(ui_votes, votes, needed)), format!("{votes}/{needed}")];
             return Some((fitting(variants, width), member.style()));
         }
+        let candidate = sender.filter(|sender| sender.role() == Some(Role::Candidate));
+        let refused = candidate.and_then(|candidate| member.manager()?.refusal(candidate.host.id, candidate.term()));
         let no_heartbeat = ("?", t!(ui_no_heartbeat), StyleRole::Waiting);
         let granted = (glyphs.done, t!(ui_vote_granted), StyleRole::Good);
         let just_elected = |sender: &MemberRow<'_>| {
@@ -185,6 +188,8 @@ impl<'a> Diagram<'a> {
             Some(sender) if backoff(sender).is_some() => {
                 ("?", t!(ui_tcp_retry, seconds = backoff(sender)?), StyleRole::Waiting)
             }
+            Some(_) if refused.is_some() => (glyphs.down, raft_steps::refusal_label(refused?), StyleRole::Bad),
+            Some(sender) if member.voted_for(sender) && raft.leader() == NONE => granted,
             Some(sender) if sender.role() == Some(Role::Candidate) => {
                 match sender.manager()?.raft.votes().iter().find(|(voter, _)| *voter == member.id()) {
                     Some((_, true)) => granted,

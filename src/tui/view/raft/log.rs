@@ -3,11 +3,14 @@
 use super::{MemberRow, ViewContext};
 use crate::i18n::{Text, t};
 use crate::observe::entries::{self, EntryState, entry_state};
+use crate::observe::raft_steps::current_overwrite;
 use crate::raft::{Entry, Log};
+use crate::swarm::manager::steps::Overwrite;
 use crate::swarm::store::Proposal;
 use crate::swarm::world::Host;
-use crate::tui::canvas::{Canvas, Subject, fitting};
+use crate::tui::canvas::{Canvas, Subject, columns, fitting};
 use crate::tui::table::{below, indented, row};
+use crate::tui::text::wrap_to_rows;
 use crate::tui::theme::StyleRole;
 use ratatui::layout::Rect;
 use serde::Serialize;
@@ -28,6 +31,12 @@ pub(super) fn stranded_entry<'a>(members: &[MemberRow<'a>]) -> Option<(u64, &'a 
         let is_stranded = |index: &u64| holders(members, *index, raft.log().term(*index)) <= members.len() / 2;
         Some(((raft.commit() + 1..=raft.log().last_index()).find(is_stranded)?, member.host))
     })
+}
+
+/// The index that must stay in view: that of an entry that has just been overwritten, or else of a stranded one.
+fn focused_index(cx: &ViewContext<'_>, members: &[MemberRow<'_>]) -> Option<u64> {
+    let overwritten = current_overwrite(cx.world).map(|overwrite| overwrite.entry.index);
+    overwritten.or_else(|| Some(stranded_entry(members)?.0))
 }
 
 /// The number of managers that have the entry with this index and term, in their log or in a snapshot.
@@ -66,6 +75,8 @@ pub(in crate::tui) struct RaftLogs {
     managers: Vec<ManagerLog>,
     /// The first entry that only a minority has and has not committed, or else the last one.
     named: Option<NamedEntry>,
+    /// What has just happened, or else how the leader was elected.
+    commentary: String,
 }
 
 #[derive(Serialize)]
@@ -108,9 +119,8 @@ struct ManagerLog {
 impl RaftLogs {
     pub fn of(cx: &ViewContext<'_>) -> Self {
         let members = super::member_rows(cx);
-        let logs = members.iter().filter_map(|member| entries::log(member.log_holder()?));
-        let last = logs.map(Log::last_index).max().unwrap_or(0);
-        let named = stranded_entry(&members).map_or(last, |(index, _)| index);
+        let last = last_index(&members);
+        let named = focused_index(cx, &members).unwrap_or(last);
         let end = last.min(named + SHOWN_ENTRIES / 2);
         let indexes: Vec<u64> = (end.saturating_sub(SHOWN_ENTRIES) + 1..=end).collect();
         let log = |member: &MemberRow<'_>| {
@@ -121,7 +131,9 @@ impl RaftLogs {
             let end = indexes.first().and_then(|first| end_before(member, *first));
             ManagerLog { name: member.name.to_string(), entries: indexes.iter().map(entry).collect(), end }
         };
-        Self { managers: members.iter().map(log).collect(), indexes, named: NamedEntry::of(cx, &members, named) }
+        let managers = members.iter().map(log).collect();
+        let commentary = cx.words.render(&super::commentary(cx, &members));
+        Self { managers, indexes, named: NamedEntry::of(cx, &members, named), commentary }
     }
 }
 
@@ -135,7 +147,10 @@ fn end_before(member: &MemberRow<'_>, first: u64) -> Option<u64> {
 pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, members: &[MemberRow<'_>]) {
     let labels = cx.words;
     let title = [(labels.log, StyleRole::Plain), ("  ", StyleRole::Plain), (labels.log_legend, StyleRole::Quiet)];
-    let inside = indented(match area.height - rows(members) {
+    let spare = area.height - rows(members);
+    // A second row for the description matters more than the border, and less than the legend.
+    let (note, note_rows) = (note(cx, members), 1 + u16::from(spare > 1 && has_long_note(cx, members, area.width)));
+    let inside = indented(match spare + 1 - note_rows {
         0 => area,
         1 => {
             canvas.row(indented(area), 0, &title);
@@ -143,8 +158,7 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
         }
         _ => canvas.pane(area, &title, false),
     });
-    let last =
-        members.iter().filter_map(|member| entries::log(member.log_holder()?)).map(Log::last_index).max().unwrap_or(0);
+    let last = last_index(members);
     let max_term =
         members.iter().filter_map(|member| entries::log(member.log_holder()?)).map(Log::last_term).max().unwrap_or(0);
     let digits = |number: u64| u16::try_from(number.to_string().len()).unwrap_or(u16::MAX);
@@ -155,12 +169,8 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
     let progress_width =
         if has_leader && inside.width > indent + PROGRESS_WIDTH + 4 * cell { PROGRESS_WIDTH } else { 0 };
     let max_entries = u64::from(inside.width.saturating_sub(indent + progress_width) / cell).max(1);
-    let selected = match cx.selected {
-        Some(Subject::Entry(index)) => Some(*index),
-        _ => None,
-    };
-    let stranded = stranded_entry(members);
-    let centre = selected.or(stranded.map(|(index, _)| index));
+    let selected = selected_index(cx);
+    let centre = selected.or(focused_index(cx, members));
     let end = centre.map_or(last, |index| (index + max_entries / 2).min(last)).max(max_entries.min(last));
     let first = (end + 1).saturating_sub(max_entries).max(1);
     let progress = crate::observe::WorldView(cx.world).leader().map(|(_, manager)| &manager.raft);
@@ -184,7 +194,7 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
             StyleRole::Strong,
         );
     }
-    let rows = inside.height.saturating_sub(2);
+    let rows = inside.height.saturating_sub(1 + note_rows);
     for (number, member) in (1..=rows).zip(members) {
         let rect = row(inside, number);
         let is_leader = member.is_named(&cx.picture.raft.leader);
@@ -222,14 +232,47 @@ pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, me
         }
     }
     for index in first..=end {
-        let rect = Rect { x: column(index), y: inside.y, width: cell - 1, height: inside.height.saturating_sub(1) };
+        let rect =
+            Rect { x: column(index), y: inside.y, width: cell - 1, height: inside.height.saturating_sub(note_rows) };
         canvas.subject(rect, Subject::Entry(index));
     }
-    let described = centre.unwrap_or(last);
-    if let Some(entry) = entry_at(members, described).filter(|_| inside.height > 1) {
-        let line = labels.render(&describe(cx, members, described, entry));
-        canvas.row(row(inside, inside.height - 1), 0, &[(&line, StyleRole::Plain)]);
+    if let Some((text, style)) = &note
+        && inside.height > note_rows
+    {
+        let lines = wrap_to_rows(text, inside.width.into(), note_rows.into());
+        for (number, line) in (inside.height - note_rows..).zip(&lines) {
+            canvas.row(row(inside, number), 0, &[(line, *style)]);
+        }
     }
+}
+
+fn selected_index(cx: &ViewContext<'_>) -> Option<u64> {
+    match cx.selected {
+        Some(Subject::Entry(index)) => Some(*index),
+        _ => None,
+    }
+}
+
+fn last_index(members: &[MemberRow<'_>]) -> u64 {
+    members.iter().filter_map(|member| entries::log(member.log_holder()?)).map(Log::last_index).max().unwrap_or(0)
+}
+
+/// The description of the selected entry, or else of the one in focus or the last one.
+fn note(cx: &ViewContext<'_>, members: &[MemberRow<'_>]) -> Option<(String, StyleRole)> {
+    let selected = selected_index(cx);
+    let overwrite = current_overwrite(cx.world).filter(|it| selected.is_none_or(|index| index == it.entry.index));
+    if let Some(Overwrite { member, entry, .. }) = overwrite {
+        let (host, content) = (cx.world.env.name(*member), entries::summary(cx.world, entry));
+        let text = t!(raft_entry_overwritten, index = entry.index, term = entry.term, host, content);
+        return Some((cx.words.render(&text), StyleRole::Bad));
+    }
+    let index = selected.or(focused_index(cx, members)).unwrap_or_else(|| last_index(members));
+    Some((cx.words.render(&describe(cx, members, index, entry_at(members, index)?)), StyleRole::Plain))
+}
+
+/// Whether the description of an entry needs a second row in a pane of this width.
+pub(super) fn has_long_note(cx: &ViewContext<'_>, members: &[MemberRow<'_>], width: u16) -> bool {
+    note(cx, members).is_some_and(|(text, _)| columns(&text) > width.saturating_sub(4))
 }
 
 fn describe(cx: &ViewContext<'_>, members: &[MemberRow<'_>], index: u64, entry: &Entry<Arc<Proposal>>) -> Text {

@@ -128,10 +128,19 @@ impl History<'_> {
         let stepped_down = ended.is_some_and(|ended| matches!(self.event_at(ended), TraceEvent::SteppedDown { .. }));
         let restart = restart.filter(|restart| *restart > leadership && !stepped_down);
         ended
+            .map(|ended| self.cut_hiding(ended, leader, member_host).unwrap_or(ended))
             .max(restart)
             .or_else(|| self.active_fault(at, since, &between(leader, member_host)))
             .or_else(|| self.disk_fault(at, since, leader))
             .or_else(|| self.timing_fault(at, since, member_host, leader))
+    }
+
+    /// The fault behind which a member could not notice what happened to its leader in the record at `at`.
+    fn cut_hiding(&self, at: usize, leader: HostId, member: HostId) -> Option<usize> {
+        if leader == member || matches!(self.event_at(at), TraceEvent::NewCluster { .. }) {
+            return None;
+        }
+        self.active_fault(at, Time::MAX, &[FaultTarget::Path(leader, member)])
     }
 
     /// Why there is no leader now: what happened to the last one.

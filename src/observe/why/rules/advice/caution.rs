@@ -5,6 +5,7 @@ use crate::i18n::{Text, t};
 use crate::observe::storage::{DataMount, Scope};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{message_id, some_of};
+use crate::observe::why::rules::cluster::forced::Lacking;
 use crate::observe::why::rules::cluster::node;
 use crate::observe::why::rules::services::stack;
 use crate::swarm::api::ContainerSpec;
@@ -135,7 +136,22 @@ pub(in crate::observe::why) fn of(cx: &Context<'_>, line: &str) -> Vec<Text> {
     let mut warnings: Vec<Text> =
         cx.with_known_state(|known| line.split([';', '&']).flat_map(|command| of_command(known, command)).collect());
     warnings.dedup();
+    warnings.extend(erased_logs(cx, &line));
     warnings
+}
+
+/// The warning for a line that may let the former managers of a forced cluster reach it. Any repair of a host or of
+/// the network may do that.
+fn erased_logs(cx: &Context<'_>, line: &str) -> Option<Text> {
+    let lacking = Lacking::of_forced_cluster(cx)?;
+    let may_reconnect = |command: &str| {
+        let words: Vec<&str> = command.split_whitespace().collect();
+        let is_about_objects = words.windows(2).any(|pair| pair[0] == "docker" && pair[1] != "swarm");
+        !is_about_objects && !matches!(words[..], [] | ["cat" | "help" | "look" | "wait" | "why", ..])
+    };
+    let is_rescue = line.starts_with("partition ");
+    (!is_rescue && line.split([';', '&']).any(may_reconnect))
+        .then(|| t!(caution_erases_logs, nodes = lacking.holders(), objects = lacking.objects()))
 }
 
 /// Whether a command line removes a service or a member.

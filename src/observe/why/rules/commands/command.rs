@@ -1,6 +1,6 @@
 //! Finds the failed command that a question is about, and the rules for it.
 
-use super::{ping, refusal, waiting};
+use super::{ping, refusal, waiting, write};
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::observe::why::base::context::{Command, Context};
@@ -81,7 +81,14 @@ pub(in crate::observe::why) fn refused(cx: &Context<'_>, names: &[&str]) -> Opti
         return None;
     }
     // A command that waited for its tasks has failed for a reason that the object's own rules find.
-    let finding = refusal::diagnose(cx, command).or_else(|| (!command.changed).then(|| unrecognised(cx, command)))?;
+    let finding = match refusal::diagnose(cx, command) {
+        Some(refusal) => refusal,
+        None if command.changed => return None,
+        None => write::with_fate(cx, command, had_no_leader(cx, command)).unwrap_or_else(|| unrecognised(cx, command)),
+    };
+    if finding.is("cause_write_committed") {
+        return None;
+    }
     Some(Finding { typed_at: Some(command.started), ..with_output(cx, command, finding).rated(Severity::Warning) })
 }
 
@@ -127,7 +134,8 @@ pub(in crate::observe::why) fn diagnose(cx: &Context<'_>, index: usize) -> Findi
         })
         .or_else(|| failed_tasks(cx, command))
         .or_else(|| failed_container(cx, command))
-        .unwrap_or_else(|| unrecognised(cx, command));
+        .or_else(|| had_no_leader(cx, command));
+    let finding = write::with_fate(cx, command, finding).unwrap_or_else(|| unrecognised(cx, command));
     with_output(cx, command, finding)
 }
 
@@ -172,14 +180,19 @@ fn significant<'a>(command: &Command<'a>) -> Vec<&'a str> {
     lines.filter(|line| !line.is_empty() && !boilerplate.iter().any(|start| line.starts_with(start))).collect()
 }
 
+/// The error that there was no leader, after one has been elected.
+fn had_no_leader(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
+    let has_leader_again = cx.leader.is_some() && cx.quorum.is_available();
+    if !has_leader_again || !command.output.contains("does not have a leader") {
+        return None;
+    }
+    let listing = cx.docker_on(cx.world.host(command.host), "docker node ls");
+    Some(Finding::error(t!(cause_had_no_leader, program = command.title())).instead(t!(next_check_and_repeat), listing))
+}
+
 /// An error that no rule knows. Docker puts the specific part last.
 fn unrecognised(cx: &Context<'_>, command: &Command<'_>) -> Finding {
     let program = command.title();
-    let has_leader_again = cx.leader.is_some() && cx.quorum.is_available();
-    if has_leader_again && command.output.contains("does not have a leader") {
-        let listing = cx.docker_on(cx.world.host(command.host), "docker node ls");
-        return Finding::error(t!(cause_had_no_leader, program)).instead(t!(next_check_and_repeat), listing);
-    }
     let cause = match significant(command).pop() {
         Some(line) => {
             let error =
