@@ -170,7 +170,7 @@ fn the_speed_that_is_shown_is_the_speed_in_use() {
 #[ignore = "slow"]
 fn each_presentation_runs_on_one_key_and_every_stop_fits() {
     let words = |text: &str| text.replace(|c: char| c.is_whitespace() || c == '│', "");
-    let names = ["demo-node-failure", "demo-quorum-loss", "demo-partition", "demo-rollback"];
+    let names = ["demo-node-failure", "demo-quorum-loss", "demo-partition", "demo-rollback", "demo-raft"];
     for (index, name) in names.into_iter().enumerate() {
         // A sampled run has every presentation, in alternating languages.
         for locale in sample(["en", "ru"].into_iter().cycle().skip(index).take(2), 2) {

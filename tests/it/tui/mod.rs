@@ -13,6 +13,7 @@ mod network;
 mod panes;
 mod policy_lab;
 mod queue;
+mod raft_lecture;
 mod random;
 mod reading;
 mod slides;
