@@ -20,7 +20,7 @@ pub use catalogue::Catalogue;
 pub use trial::{Trial, verify};
 pub(super) use {
     assess::{GRACE, Unmet},
-    changes::Target,
+    changes::{Target, damage_depends_on_flags},
     generate::{HEALTHY_MARK, Incident, Topic},
     score::{Damage, HINT_COST, Part, REFUSAL_COST, Score, Tracker},
     template::Phrase,

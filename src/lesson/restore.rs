@@ -5,6 +5,7 @@
 //! come only from checks that pass. A file that claims an earlier model gets that model's rules, so the grader names them.
 
 use super::grade::Outcome;
+use super::incident::{Request, damage_depends_on_flags};
 use super::{Claim, Entry, Flow, Follower, Guide, Lesson, Phase, Sources, parse_lesson};
 use crate::engine::Duration;
 use crate::engine::limits::MAX_GRADED_EVENTS;
@@ -61,6 +62,13 @@ fn needs_earlier_releases(recording: &Recording, session: &Session) -> bool {
         && session.world().last_committed().is_some_and(State::has_scaled_failed_release)
 }
 
+/// Whether the recording's own model may have found other damage in an incident, which no event shows either.
+fn needs_earlier_damage(recording: &Recording, start: &Session, session: &Session) -> bool {
+    !Rules::of_model(&recording.model).damage_follows_flags
+        && Request::of(recording).is_some()
+        && damage_depends_on_flags(start, session)
+}
+
 impl Restored {
     /// Replays a recording of `lesson`.
     ///
@@ -106,6 +114,7 @@ impl Restored {
                 Ok((_, Some(flow))) if !same_model && (flow.missed_step || flow.phase() == Phase::Broken) => {}
                 Ok((_, Some(flow))) if may_need_other_why(recording, &flow) => {}
                 Ok((session, Some(_))) if needs_earlier_releases(recording, &session) => {}
+                Ok((session, Some(_))) if needs_earlier_damage(recording, timeline.present(), &session) => {}
                 Ok((session, Some(flow))) if same_setup && flow.foul.is_none() => {
                     return Ok(Self { session, flow, remarks });
                 }

@@ -134,15 +134,24 @@ fn follows_flags(session: &Session) -> bool {
     session.world().env.rules.damage_follows_flags
 }
 
+fn has_global_flag(command: &CompletedCommand) -> bool {
+    command.program() == "docker" && command.words.get(1).is_some_and(|word| word.starts_with('-'))
+}
+
+/// Whether the damage of the commands since `start` may depend on whether it follows their flags.
+pub(in crate::lesson) fn damage_depends_on_flags(start: &Session, session: &Session) -> bool {
+    session.done_since(start.done()).iter().any(|command| match &command.effect {
+        Effect::UpdateService { service, .. } if command.words.last() != Some(service) => true,
+        _ => has_global_flag(command),
+    })
+}
+
 /// The commands since `start` that count for the damage.
 pub(super) fn counted_commands<'a>(
     start: &Session,
     session: &'a Session,
 ) -> impl Iterator<Item = &'a CompletedCommand> {
     let counts_all = follows_flags(session);
-    let has_global_flag = |command: &CompletedCommand| {
-        command.program() == "docker" && command.words.get(1).is_some_and(|word| word.starts_with('-'))
-    };
     session
         .done_since(start.done())
         .iter()

@@ -63,7 +63,7 @@ fn damage_follows_parsed_flags_except_in_earlier_attempts() {
     };
     let (now, earlier) = points("docker --debug service update -d --force API");
     assert!(now < earlier, "{now}, {earlier}");
-    let (now, earlier) = points("docker service update -d DB --label-add API");
+    let (now, earlier) = points("for label in API PROXY; do docker service update -d DB --label-add $label; done");
     assert!(now > earlier, "{now}, {earlier}");
 }
 
