@@ -201,7 +201,7 @@ fn draw_panes(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, mut area: Rect, mem
     let has_messages = !flight::in_flight(cx).is_empty();
     let wide = has_messages && area.width >= WIDE && area.height >= log_rows + 2;
     if area.height >= log_rows {
-        let width = if wide { area.width * 3 / 5 } else { area.width };
+        let width = if wide { (area.width * 3 / 5).max(log::title_width(cx)) } else { area.width };
         let preferred = log_rows + 2 + u16::from(log::has_long_note(cx, members, width));
         let height = if area.height < preferred + SMALL_PANE { area.height } else { preferred };
         log::draw(cx, canvas, Rect { width, height, ..area }, members);

@@ -143,10 +143,18 @@ fn end_before(member: &MemberRow<'_>, first: u64) -> Option<u64> {
     (last < first).then_some(last)
 }
 
+fn title<'a>(cx: &ViewContext<'a>) -> [(&'a str, StyleRole); 3] {
+    [(cx.words.log, StyleRole::Plain), ("  ", StyleRole::Plain), (cx.words.log_legend, StyleRole::Quiet)]
+}
+
+/// The width of a pane whose border holds the whole legend.
+pub(super) fn title_width(cx: &ViewContext<'_>) -> u16 {
+    title(cx).iter().map(|(text, _)| columns(text)).sum::<u16>() + 6
+}
+
 /// Draws the log pane.
 pub(super) fn draw(cx: &ViewContext<'_>, canvas: &mut Canvas<'_>, area: Rect, members: &[MemberRow<'_>]) {
-    let labels = cx.words;
-    let title = [(labels.log, StyleRole::Plain), ("  ", StyleRole::Plain), (labels.log_legend, StyleRole::Quiet)];
+    let (labels, title) = (cx.words, title(cx));
     let spare = area.height - rows(members);
     // A second row for the description matters more than the border, and less than the legend.
     let (note, note_rows) = (note(cx, members), 1 + u16::from(spare > 1 && has_long_note(cx, members, area.width)));
