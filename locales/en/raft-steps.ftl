@@ -56,7 +56,7 @@ raft_entry_overwritten = Entry { $index } of term { $term } was overwritten on {
 ## What `why` says about a write
 
 cause_write_never_proposed = The write of `{ $program }` was never proposed, because no leader took it. It has no effect.
-cause_write_waiting = The write of `{ $program }` has not been proposed yet. A node still holds the request, so it may yet take effect.
+cause_write_waiting = The write of `{ $program }` has not been proposed yet. The request is still on its way to a leader, so it may yet take effect.
 cause_write_uncommitted = The write of `{ $program }` is still uncommitted. It is entry { $index } of term { $term } on { $nodes }, and a leader must store it on { $needed } managers.
 cause_write_superseded = The write of `{ $program }` will never be committed. It is entry { $index } of term { $term } on { $nodes }, and a newer leader's log will overwrite it.
 cause_write_overwritten = The write of `{ $program }` was overwritten, so it has no effect. It was entry { $index } of term { $term }, which was never committed.

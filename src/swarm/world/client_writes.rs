@@ -1,8 +1,9 @@
 //! The latest writes that clients have requested of the leader, each with the log entry that it became. A log entry does
 //! not say who asked for it. They are never part of the fingerprint.
 
+use super::event::{Body, Packet};
 use super::record::TraceEvent;
-use super::{Env, World};
+use super::{Env, Host, World};
 use crate::engine::{EventId, Time};
 use crate::raft::{Index, Term};
 use crate::swarm::api::Request;
@@ -85,12 +86,16 @@ impl Env {
 }
 
 impl World {
-    /// Whether a daemon has yet to serve this write or to find a leader for it, or a leader has queued it.
+    /// Whether a write can still reach a log. A forwarded call outlives its deadline, as long as TCP retransmits it.
     pub(crate) fn is_waiting(&self, write: &ClientWrite) -> bool {
-        self.hosts().iter().any(|host| {
-            let Some(call) = write.call else { return host.has_queued(write.request) };
+        let Some(call) = write.call else { return self.hosts().iter().any(|host| host.has_queued(write.request)) };
+        let carries = |packet: &Packet| matches!(packet.body, Body::Call { call: own, .. } if own == call);
+        let holds = |host: &Arc<Host>| {
             let leader = host.manager.as_ref().and_then(|manager| manager.leader.as_ref());
-            host.calls.contains_key(&call) || leader.is_some_and(|leader| leader.holds_call(call))
-        })
+            host.calls.contains_key(&call)
+                || leader.is_some_and(|leader| leader.holds_call(call))
+                || host.has_deferred(carries)
+        };
+        self.hosts().iter().any(holds) || self.env.is_under_way(carries)
     }
 }

@@ -203,6 +203,11 @@ impl Host {
             || self.deferred.iter().any(is_deferred)
     }
 
+    /// Whether a packet waits for this host to resume.
+    pub(super) fn has_deferred(&self, is_meant: impl Fn(&Packet) -> bool) -> bool {
+        self.deferred.iter().any(|event| matches!(event, Event::Packet(packet) if is_meant(packet)))
+    }
+
     /// Handles an event of this host.
     pub fn handle(&mut self, event: Event, env: &mut Env) {
         if self.paused {

@@ -62,6 +62,13 @@ impl Env {
         self.stalled.contains_key(&(from, to, true))
     }
 
+    /// Whether a packet is on a link, or waits for a retransmission.
+    pub(super) fn is_under_way(&self, is_meant: impl Fn(&Packet) -> bool) -> bool {
+        let mut stalled = self.stalled.values().flat_map(|backoff| backoff.undelivered.iter());
+        let on_link = |event: &Event| matches!(event, Event::Packet(packet) if is_meant(packet)).then_some(());
+        stalled.any(|(packet, _)| is_meant(packet)) || !self.kernel.waiting(on_link).is_empty()
+    }
+
     /// Sends a packet. If it is lost, the sender of a Raft message is notified after [`SEND_TIMEOUT`]; other packets
     /// are retransmitted until they get through or the kernel gives up.
     #[inline]
