@@ -76,7 +76,8 @@ impl Names {
                 .filter(is_own)
                 .collect(),
             nodes: nodes.iter().map(|it| (it.id.to_string(), it.name.to_string())).collect(),
-            follows_flags: follows_flags(start),
+            // The rules of an earlier attempt are selected only after its start.
+            follows_flags: follows_flags(restored),
         }
     }
 
