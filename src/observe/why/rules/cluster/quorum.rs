@@ -211,6 +211,13 @@ fn state_of_election(cx: &Context<'_>) -> Text {
     }
 }
 
+/// What keeps the leader from other managers. While it has a follower on its side, no member counts as absent.
+fn around_leader(cx: &Context<'_>) -> Option<Finding> {
+    let leader = cx.world.host(cx.world.swarm_leader()?.0);
+    let mut others = cx.raft_members.iter().filter(|member| member.is_up() && member.host.id != leader.id);
+    others.find_map(|other| network::either_way(cx, leader, other.host, SWARM_PORT))
+}
+
 fn electing(cx: &Context<'_>) -> Option<Finding> {
     if !cx.quorum.is_available() || cx.leader.is_some() {
         return None;
@@ -219,6 +226,7 @@ fn electing(cx: &Context<'_>) -> Option<Finding> {
     let finding = waits.map(|waits| waits.after(t!(cause_election_waits)));
     let cause = state_of_election(cx);
     let reason = absences(cx).into_iter().next().or_else(|| link::delaying_election(cx));
+    let reason = reason.or_else(|| around_leader(cx));
     let wait = |finding| Finding { advice: None, ..finding }.run("wait 20s".to_owned());
     let finding = finding.unwrap_or_else(|| match reason.map(|reason| reason.after(cause.clone())) {
         // The election ends by itself, but the fault behind it does not.
