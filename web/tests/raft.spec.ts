@@ -1,6 +1,6 @@
 // Stepping through Raft, in the lecture and in a sandbox.
 
-import { click, expect, keepScreenshot, LAPTOP, nextStop, paused, run, test } from "./support";
+import { click, expect, keepScreenshot, LAPTOP, nextStop, openSandbox, paused, run, test } from "./support";
 
 test.use({ viewport: LAPTOP });
 
@@ -23,7 +23,7 @@ test("the lecture steps by key, and a question keeps the logs", async ({ page })
 });
 
 test("a sandbox shows the logs on request, and steps to the next candidate", async ({ page }) => {
-  await page.goto("#sandbox");
+  await openSandbox(page);
   await click(page, "Raft log");
   await run(page, "kill m1");
   await click(page, "Next step of Raft (.)");
