@@ -21,7 +21,7 @@ pub struct Step {
     /// The repetition schedule, if any.
     pub repeat: Option<Repeat>,
     /// It has no `at`, and starts when the previous step ends. [`Self::at`] is then a lower bound.
-    pub(super) follows: bool,
+    pub follows: bool,
     /// What a presentation says when it stops after this step.
     pub(super) caption: Option<Text>,
     pub(super) view: Option<Tab>,

@@ -9,7 +9,8 @@ for (const seed of [undefined, "1", "2", "3"]) {
   }) => {
     const runScenario = await scenarioRunner(page);
     expect(SCENARIOS).toContain("lose-quorum");
-    for (const name of SCENARIOS) {
+    // The lecture's steps name the winners of its elections, so it has no other seed.
+    for (const name of SCENARIOS.filter((name) => !seed || name !== "demo-raft")) {
       const expected = native("run", name, ...(seed ? ["--seed", seed] : []))
         .trimEnd()
         .split("\n")

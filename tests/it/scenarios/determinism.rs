@@ -225,8 +225,8 @@ fn runs_in_separate_processes_are_identical() {
 #[test]
 #[ignore = "slow"]
 fn seeking_through_checkpoints_reproduces_the_run() {
-    // Repeated steps have no fixed times. `sweep` tests their replay.
-    let fixed = |scenario: &Scenario| scenario.steps.iter().all(|step| step.repeat.is_none());
+    // Repeated and following steps have no fixed times. `sweep` and the presentations test their replay.
+    let fixed = |scenario: &Scenario| scenario.steps.iter().all(|step| step.repeat.is_none() && !step.follows);
     for (name, scenario) in scenarios().into_iter().filter(|(_, scenario)| fixed(scenario)) {
         let reference = fingerprint_of(&scenario, &RunOptions::default());
         let mut stepper = Stepper::new(&scenario, &RunOptions::default());

@@ -52,6 +52,14 @@ fn log(report: &str) -> Vec<(i64, String)> {
     timed_rows(report.split("What happened:").next().unwrap())
 }
 
+/// Whether a row of the log is the command of a fault. A command with several hosts has one fault for each.
+fn logs_fault(row: &str, fault: &str) -> bool {
+    let Some((_, command)) = row.split_once("$ ") else { return false };
+    let hosts = command.strip_prefix("kill ").filter(|hosts| !hosts.ends_with(" daemon"));
+    let hosts = hosts.into_iter().flat_map(|hosts| hosts.split(' '));
+    row.ends_with(&format!(" {fault}")) || hosts.map(|host| format!("kill {host}")).any(|own| own == fault)
+}
+
 /// Checks that the log, the summary and the trace agree on the time of each fault. Returns the number of faults.
 fn assert_one_time_for_each_fault(sandbox: &Sandbox, scenario: &str) -> usize {
     let report = sandbox.ok(&format!("run {scenario} --verbose --trace trace.jsonl"), "");
@@ -68,7 +76,7 @@ fn assert_one_time_for_each_fault(sandbox: &Sandbox, scenario: &str) -> usize {
     let summary = timed_rows(summary(&report));
     assert!(summary.is_sorted_by_key(|(at, _)| *at), "{report}");
     for (text, times) in &faults {
-        let logged = log.iter().filter(|(_, row)| row.contains("$ ") && row.ends_with(&format!(" {text}")));
+        let logged = log.iter().filter(|(_, row)| logs_fault(row, text));
         assert_eq!(BTreeSet::from_iter(logged.map(|(at, _)| *at)), *times, "{scenario}: {text}");
         let listed = summary.iter().filter(|(_, row)| row.split("; ").any(|command| command == *text));
         let rounded = BTreeSet::from_iter(times.iter().map(|at| (at + 50) / 100 * 100));
