@@ -27,7 +27,7 @@ pub(crate) struct ServiceTemplate {
     spec: ServiceSpec,
 }
 
-/// A command that a client can run without parsing its arguments.
+/// A `docker service create` that a client can run without parsing its arguments.
 #[derive(Clone, Debug)]
 pub struct PreparedCommand(pub(super) Arc<Invocation>);
 
@@ -50,9 +50,10 @@ impl ServiceTemplate {
         let mut spec = Box::new(self.spec.clone());
         spec.name = values.name.to_owned();
         spec.mode = values.mode;
-        spec.task_template.container_spec.image = format::with_default_tag(values.image);
-        spec.task_template.container_spec.args = values.args;
-        spec.task_template.resources.get_or_insert_default().reservations = Some(values.reservations);
+        let template = spec.task_template_mut();
+        template.container_spec.image = format::with_default_tag(values.image);
+        template.container_spec.args = values.args;
+        template.resources.get_or_insert_default().reservations = Some(values.reservations);
         PreparedCommand(Arc::new(Invocation { service: Some(spec), ..Invocation::clone(&self.invocation) }))
     }
 }

@@ -350,7 +350,7 @@ pub fn services() -> Vec<Service> {
             spec: ServiceSpec {
                 name: name.into(),
                 labels: Labels::new(),
-                task_template: TaskSpec {
+                task_template: Arc::new(TaskSpec {
                     container_spec: ContainerSpec {
                         image: image.into(),
                         init: Some(false),
@@ -373,7 +373,7 @@ pub fn services() -> Vec<Service> {
                     placement: Some(Placement::default()),
                     runtime: "container".into(),
                     ..TaskSpec::default()
-                },
+                }),
                 mode: ServiceMode::Replicated { replicas: Some(desired) },
                 update_config: Some(config.clone()),
                 rollback_config: Some(config),
@@ -402,7 +402,7 @@ pub fn services() -> Vec<Service> {
     let mut web2 = service("wt4bpdknm9il3q9bd9s5r8hr4", "web2", "nginx", 0, 0);
     web2.endpoint.ports = vec![port(7001, 80, "tcp"), port(7000, 80, "tcp")];
     let mut web10 = service("3n9j7v8h0ce7rf6d8yqo9ufvd", "web10", "nginx:1.25", 1, 2);
-    web10.spec.task_template.placement = Some(Placement { max_replicas: 1, ..Placement::default() });
+    web10.spec.task_template_mut().placement = Some(Placement { max_replicas: 1, ..Placement::default() });
     web10.endpoint.ports = vec![port(5353, 53, "udp"), port(9080, 80, "tcp"), port(9081, 81, "tcp")];
     vec![web10, web, agent, web2, timecheck]
 }

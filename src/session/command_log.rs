@@ -215,7 +215,9 @@ impl Session {
         let is_from_terminal = |entry: &Entry| matches!(&entry.input, Input::Typed { terminal, .. } if *terminal == id);
         let input = self.inputs.iter().rposition(is_from_terminal).unwrap_or(0);
         let (dir, started) = (self.terminals[id.0].dir.clone(), self.world.now());
-        let effect = Effect::of(&words);
+        // Parsing the words of a workload's arrival again would cost as much as the rest of its command.
+        let is_prepared = self.terminals[id.0].inputs.front().is_some_and(|input| input.prepared.is_some());
+        let effect = if is_prepared { Effect::CreateService } else { Effect::of(&words) };
         CompletedCommand {
             terminal: id,
             host,

@@ -20,7 +20,7 @@ pub fn create(context: &mut Context) -> Result<Finish, Stop> {
         Some(spec) => Cow::Borrowed(spec),
         None => {
             let mut spec = build_spec(context)?;
-            service_references::add_files(context, &mut spec.task_template.container_spec, ["secret", "config"])?;
+            service_references::add_files(context, &mut spec.task_template_mut().container_spec, ["secret", "config"])?;
             Cow::Owned(spec)
         }
     };
@@ -115,7 +115,7 @@ pub fn build_spec(context: &mut Context) -> Result<ServiceSpec, Stop> {
     Ok(ServiceSpec {
         name: text("name"),
         labels: flags.labels("label"),
-        task_template,
+        task_template: task_template.into(),
         mode,
         update_config: update,
         rollback_config: rollback,

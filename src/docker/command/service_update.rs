@@ -25,8 +25,8 @@ pub fn update(context: &mut Context) -> Result<Finish, Stop> {
         }
     } else {
         apply_flags(context, &mut spec)?;
-        service_references::update_networks(context, &mut spec.task_template)?;
-        service_references::update_files(context, &mut spec.task_template.container_spec)?;
+        service_references::update_networks(context, spec.task_template_mut())?;
+        service_references::update_files(context, &mut spec.task_template_mut().container_spec)?;
     }
     let request = Request::ServiceUpdate {
         id: service.id.clone(),
@@ -57,7 +57,7 @@ fn apply_flags(context: &Context, spec: &mut ServiceSpec) -> Result<(), Stop> {
         }
     };
     labels(flags, &mut spec.labels, "label-add", "label-rm");
-    let task = &mut spec.task_template;
+    let task = spec.task_template_mut();
     let container = &mut task.container_spec;
     labels(flags, &mut container.labels, "container-label-add", "container-label-rm");
     set(&mut container.image, "image");
@@ -97,7 +97,7 @@ fn apply_flags(context: &Context, spec: &mut ServiceSpec) -> Result<(), Stop> {
     spec.rollback_config = update_config(flags, ROLLBACK_FLAGS, spec.rollback_config.take());
     endpoint(flags, &mut spec.endpoint_spec);
     if flags.is_set("force") {
-        spec.task_template.force_update = spec.task_template.force_update.saturating_add(1);
+        spec.task_template_mut().force_update = spec.task_template.force_update.saturating_add(1);
     }
     Ok(())
 }

@@ -201,7 +201,7 @@ fn deploy_service(
     let image = spec.task_template.container_spec.image.clone();
     let Some(service) = existing.iter().find(|service| service.spec.name == name) else {
         context.out(format!("Creating service {name}\n"));
-        spec.task_template.container_spec.image = format::with_default_tag(&image);
+        spec.task_template_mut().container_spec.image = format::with_default_tag(&image);
         let request = Request::ServiceCreate { spec: Box::new(spec), query_registry: resolve != ResolveImage::Never };
         let created = context.request(&request)?;
         return match created.map_err(|error| format!("failed to create service {name}: {}", error.text))? {
@@ -213,12 +213,12 @@ fn deploy_service(
     context.out(format!("Updating service {name} (id: {})\n", service.id));
     let same_image = service.spec.labels.get(IMAGE) == Some(&image);
     let stored = &service.spec.task_template;
-    let container = &mut spec.task_template.container_spec;
+    let container = &mut spec.task_template_mut().container_spec;
     container.image = match resolve != ResolveImage::Always && same_image {
         true => stored.container_spec.image.clone(),
         false => format::with_default_tag(&image),
     };
-    spec.task_template.force_update = stored.force_update;
+    spec.task_template_mut().force_update = stored.force_update;
     let request = Request::ServiceUpdate {
         id: service.id.clone(),
         version: service.version.index,

@@ -10,6 +10,7 @@ use super::{invalid, not_modelled};
 use crate::swarm::api::*;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::Value;
+use std::sync::Arc;
 
 type Decoded<T> = Result<T, ApiError>;
 
@@ -137,6 +138,12 @@ scalars! {
 impl<T: Decode> Decode for Option<T> {
     fn decode(field: Field) -> Decoded<Self> {
         Ok(if field.value.is_null() { None } else { Some(T::decode(field)?) })
+    }
+}
+
+impl<T: Decode> Decode for Arc<T> {
+    fn decode(field: Field) -> Decoded<Self> {
+        T::decode(field).map(Arc::new)
     }
 }
 
@@ -270,7 +277,7 @@ impl Decode for ServiceMode {
 
 pub(super) fn service(body: Field, version: Version) -> Decoded<Box<ServiceSpec>> {
     let mut spec = ServiceSpec::decode(body)?;
-    let template = &mut spec.task_template;
+    let template = spec.task_template_mut();
     let container = body.at("TaskTemplate.ContainerSpec")?;
     container.addresses("DNSConfig.Nameservers")?;
     // The API types cannot express these omissions, so the engine's checks for them are made here.

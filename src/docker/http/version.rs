@@ -38,7 +38,7 @@ pub(super) fn split(path: &str) -> Result<(Version, &str), ApiError> {
 
 /// Clears the fields of a spec that its API version does not have.
 pub(super) fn adjust_service(spec: &mut ServiceSpec, version: Version) {
-    let template = &mut spec.task_template;
+    let template = spec.task_template_mut();
     let container = &mut template.container_spec;
     if let Some(resources) = template.resources.as_mut().filter(|_| version < 52) {
         (resources.swap_bytes, resources.memory_swappiness) = (None, None);

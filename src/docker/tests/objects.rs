@@ -127,7 +127,7 @@ fn create_error(line: &str) -> String {
 
 #[test]
 fn network_names_are_resolved_to_ids() {
-    let networks = created("--network name=iotd-net,alias=A,alias=b --network ingress").task_template.networks;
+    let networks = created("--network name=iotd-net,alias=A,alias=b --network ingress").task_template.networks.clone();
     let expected = [("zo78ne9cpbbnt5k1x3q5cz7kd", vec![]), ("zxi3ccdh22ann3x4uszguhz61", vec!["a".into(), "b".into()])];
     let expected = expected.map(|(target, aliases)| NetworkAttachmentConfig {
         target: target.into(),
@@ -143,7 +143,7 @@ fn network_names_are_resolved_to_ids() {
 fn secret_names_are_resolved_to_ids() {
     let container = created("--secret app_key --secret source=db_password,target=pw,mode=0400,uid=7 --config source=nginx_conf,target=/etc/n.conf")
         .task_template
-        .container_spec;
+        .container_spec.clone();
     let summaries: Vec<_> = container
         .secrets
         .iter()
@@ -164,9 +164,9 @@ fn updated(line: &str) -> Result<ServiceSpec, String> {
         Request::ServiceInspect { .. } => {
             let mut web = services().into_iter().find(|service| service.spec.name == "web").expect("web");
             let network = NetworkAttachmentConfig { target: "zxi3ccdh22ann3x4uszguhz61".into(), ..Default::default() };
-            web.spec.task_template.networks.push(network);
+            web.spec.task_template_mut().networks.push(network);
             let secret = SecretReference { name: "old".into(), ..SecretReference::default() };
-            web.spec.task_template.container_spec.secrets.push(secret);
+            web.spec.task_template_mut().container_spec.secrets.push(secret);
             Ok(Response::Service(Arc::new(web)))
         }
         other => cluster(other),
@@ -180,8 +180,9 @@ fn updated(line: &str) -> Result<ServiceSpec, String> {
 
 #[test]
 fn update_adds_and_removes_networks_and_secrets() {
-    let targets =
-        |spec: ServiceSpec| spec.task_template.networks.into_iter().map(|network| network.target).collect::<Vec<_>>();
+    let targets = |spec: ServiceSpec| {
+        spec.task_template.networks.iter().map(|network| network.target.clone()).collect::<Vec<_>>()
+    };
     let both = ["zo78ne9cpbbnt5k1x3q5cz7kd".to_owned(), "zxi3ccdh22ann3x4uszguhz61".to_owned()];
     assert_eq!(updated("--network-add ingress").map(targets), Ok(both.to_vec()));
     assert_eq!(updated("--network-rm iotd-net").map(targets), Ok(vec![]));
@@ -189,7 +190,7 @@ fn update_adds_and_removes_networks_and_secrets() {
     let again = updated("--network-rm iotd-net --network-add name=iotd-net,alias=x").expect("sent");
     assert_eq!(again.task_template.networks[0].aliases, ["x"]);
     let secrets = |spec: ServiceSpec| {
-        spec.task_template.container_spec.secrets.into_iter().map(|secret| secret.name).collect::<Vec<_>>()
+        spec.task_template.container_spec.secrets.iter().map(|secret| secret.name.clone()).collect::<Vec<_>>()
     };
     assert_eq!(updated("--secret-rm old --secret-add app_key").map(secrets), Ok(vec!["app_key".to_owned()]));
     assert_eq!(updated("--secret-rm nosuch").map(secrets), Ok(vec!["old".to_owned()]));

@@ -32,7 +32,7 @@ fn generic(spec: &ServiceSpec) -> Vec<GenericResource> {
 }
 
 fn reserve(spec: &mut ServiceSpec, pairs: &[(&str, i64)]) {
-    let resources = spec.task_template.resources.get_or_insert_default();
+    let resources = spec.task_template_mut().resources.get_or_insert_default();
     resources.reservations.get_or_insert_default().generic_resources = discrete(pairs);
 }
 
@@ -81,7 +81,7 @@ fn generic_resources_are_added_by_kind_then_removed() {
         reserve(spec, &[("gpu", 1), ("ssd", 2)]);
     });
     assert_eq!(generic(&spec), discrete(&[("gpu", 3), ("tpu", 1)]));
-    let spec = updated("--generic-resource-add gpu=3", |spec| spec.task_template.resources = None);
+    let spec = updated("--generic-resource-add gpu=3", |spec| spec.task_template_mut().resources = None);
     assert_eq!(generic(&spec), discrete(&[("gpu", 3)]));
     let spec = updated("--generic-resource-rm gpu", |spec| reserve(spec, &[("gpu", 1)]));
     assert_eq!(generic(&spec), []);
@@ -94,15 +94,16 @@ fn generic_resources_are_added_by_kind_then_removed() {
 #[test]
 fn log_options_require_a_log_driver() {
     let driver = |name: &str, options: &[(&str, &str)]| Some(Driver { name: name.into(), options: labels(options) });
-    let created = |line: &str| created(line).task_template.log_driver;
+    let created = |line: &str| created(line).task_template.log_driver.clone();
     assert_eq!(created("--log-opt tag=x nginx"), None, "options alone are nothing");
     assert_eq!(
         created("--log-driver syslog --log-opt tag=x --log-opt mode nginx"),
         driver("syslog", &[("mode", ""), ("tag", "x")])
     );
     let existing = driver("syslog", &[("tag", "x")]);
-    let updated =
-        |line: &str| updated(line, |spec| spec.task_template.log_driver = existing.clone()).task_template.log_driver;
+    let updated = |line: &str| {
+        updated(line, |spec| spec.task_template_mut().log_driver = existing.clone()).task_template.log_driver.clone()
+    };
     assert_eq!(updated("--log-opt tag=y"), existing);
     assert_eq!(updated("--log-driver ''"), existing);
     assert_eq!(updated("--log-driver none"), driver("none", &[]), "the old one's options go with it");
@@ -122,7 +123,7 @@ fn create_stores_passthrough_flags() {
          --ulimit core=-1 --ulimit nofile=30 --cap-add net_admin --cap-add CAP_CHOWN --cap-drop chown --cap-drop kill \
          --credential-spec file://a.json --with-registry-auth nginx",
     );
-    let container = spec.task_template.container_spec;
+    let container = spec.task_template.container_spec.clone();
     assert_eq!((container.tty, container.read_only), (true, true));
     assert_eq!(container.groups, ["b", "a"]);
     assert_eq!(container.hosts, ["10.0.0.9 db", "::1 x"]);
@@ -140,8 +141,10 @@ fn create_stores_passthrough_flags() {
     );
     let credential_spec = container.privileges.and_then(|privileges| privileges.credential_spec);
     assert_eq!(credential_spec, Some(CredentialSpec { file: "a.json".into(), ..CredentialSpec::default() }));
-    let all =
-        created("--cap-add all --cap-add kill --cap-drop kill --cap-drop RESET nginx").task_template.container_spec;
+    let all = created("--cap-add all --cap-add kill --cap-drop kill --cap-drop RESET nginx")
+        .task_template
+        .container_spec
+        .clone();
     assert_eq!((all.capability_add, all.capability_drop), (strings(&["ALL"]), strings(&["CAP_KILL"])));
 }
 
@@ -166,7 +169,7 @@ fn invalid_ulimits_and_credential_specs_are_rejected() {
 }
 
 fn edited(line: &str, change: impl Fn(&mut ContainerSpec)) -> ContainerSpec {
-    updated(line, |spec| change(&mut spec.task_template.container_spec)).task_template.container_spec
+    updated(line, |spec| change(&mut spec.task_template_mut().container_spec)).task_template.container_spec.clone()
 }
 
 #[test]
@@ -257,7 +260,7 @@ fn inspect_shows_passthrough_fields() {
         let reservations = Some(Resources { generic_resources: discrete(&[("gpu", 2)]), ..Resources::default() });
         task.resources = Some(ResourceRequirements { reservations, ..ResourceRequirements::default() });
     };
-    let text = service(|service| change(&mut service.spec.task_template));
+    let text = service(|service| change(service.spec.task_template_mut()));
     assert_contains(
         &text,
         " Init:\t\tfalse\nCapabilities:\n Add: CAP_CHOWN, CAP_KILL\n Drop: CAP_NET_RAW\nSysCtls:\n a.b: 1\n c\nUlimits:\n nofile: \
@@ -266,7 +269,7 @@ fn inspect_shows_passthrough_fields() {
     let result = run_with("service inspect --format '{{json .Spec.TaskTemplate}}' web", |request, _| match request {
         Request::ServiceInspect { .. } => {
             let mut web = services().into_iter().find(|service| service.spec.name == "web").expect("web");
-            change(&mut web.spec.task_template);
+            change(web.spec.task_template_mut());
             Ok(Response::Service(Arc::new(web)))
         }
         other => cluster(other),

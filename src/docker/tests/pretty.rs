@@ -49,7 +49,7 @@ fn optional_fields_are_shown() {
     let text = service(|service| {
         service.spec.labels.insert("tier".into(), "front".into());
         service.spec.mode = ServiceMode::Global {};
-        let task = &mut service.spec.task_template;
+        let task = service.spec.task_template_mut();
         task.placement = Some(Placement {
             constraints: vec!["node.role==worker".into(), "node.labels.a==1".into()],
             preferences: vec![PlacementPreference {
@@ -133,7 +133,7 @@ fn a_manager_with_labels_that_is_down() {
 #[test]
 fn health_check_is_printed_last() {
     let text = service(|service| {
-        service.spec.task_template.container_spec.healthcheck = Some(HealthConfig {
+        service.spec.task_template_mut().container_spec.healthcheck = Some(HealthConfig {
             test: vec!["CMD-SHELL".into(), "curl".into()],
             interval: 4,
             timeout: 1,

@@ -40,7 +40,10 @@ fn unset_sections_are_omitted() {
     assert_eq!(spec.task_template.container_spec.image, "nginx:latest");
     assert_eq!(spec.task_template.container_spec.args, ["sh", "-c", "sleep 1", "--name", "web"]);
     assert_eq!(spec.mode, ServiceMode::Replicated { replicas: None });
-    assert_eq!((spec.update_config, spec.rollback_config, spec.task_template.restart_policy), (None, None, None));
+    assert_eq!(
+        (spec.update_config, spec.rollback_config, spec.task_template.restart_policy.clone()),
+        (None, None, None)
+    );
     assert_eq!(spec.task_template.placement, Some(Placement::default()));
     assert_eq!(spec.endpoint_spec, Some(EndpointSpec { mode: "vip".into(), ports: vec![] }));
 }
@@ -84,11 +87,11 @@ fn create_flags_set_spec_fields() {
     assert_eq!(container.command, ["sh", "-c"]);
     assert_eq!((container.hostname.as_str(), container.user.as_str(), container.dir.as_str()), ("h", "u", "/x"));
     assert_eq!((container.init, container.stop_grace_period), (Some(true), Some(3_000_000_000)));
-    let resources = spec.task_template.resources.expect("resources");
+    let resources = spec.task_template.resources.clone().expect("resources");
     let limits = resources.limits.expect("limits");
     assert_eq!((limits.nano_cpus, limits.memory_bytes, limits.pids), (500_000_000, 536_870_912, 20));
     assert_eq!(resources.reservations.expect("reservations").nano_cpus, 250_000_000);
-    let placement = spec.task_template.placement.expect("placement");
+    let placement = spec.task_template.placement.clone().expect("placement");
     assert_eq!((placement.constraints.as_slice(), placement.max_replicas), (&["node.role==worker".to_owned()][..], 2));
     let ports = spec.endpoint_spec.expect("endpoint").ports;
     assert_eq!(ports.iter().map(|port| port.publish_mode.as_str()).collect::<Vec<_>>(), ["ingress", "host"]);
@@ -125,14 +128,15 @@ fn update_of_environment_labels_and_constraints() {
         "--env-rm B --env-add A=2 --env-add D=4 --label-rm x --label-rm y --label-add x=2 --constraint-add b==2 \
          --constraint-add a==1 --constraint-rm c==3",
         |spec| {
-            spec.task_template.container_spec.env = ["A=1", "B=2", "C=3"].map(str::to_owned).to_vec();
+            spec.task_template_mut().container_spec.env = ["A=1", "B=2", "C=3"].map(str::to_owned).to_vec();
             spec.labels.insert("x".into(), "1".into());
-            spec.task_template.placement = Some(Placement { constraints: vec!["c==3".into()], ..Placement::default() });
+            spec.task_template_mut().placement =
+                Some(Placement { constraints: vec!["c==3".into()], ..Placement::default() });
         },
     );
     assert_eq!(spec.task_template.container_spec.env, ["A=2", "C=3", "D=4"]);
     assert_eq!(spec.labels, [("x".to_owned(), "2".to_owned())].into());
-    assert_eq!(spec.task_template.placement.expect("placement").constraints, ["a==1", "b==2"]);
+    assert_eq!(spec.task_template.placement.clone().expect("placement").constraints, ["a==1", "b==2"]);
 }
 
 #[test]
@@ -177,7 +181,7 @@ fn list_commands_send_their_filters() {
 
 #[test]
 fn health_flags_set_the_health_check() {
-    let check = |line: &str| created(line).task_template.container_spec.healthcheck;
+    let check = |line: &str| created(line).task_template.container_spec.healthcheck.clone();
     assert_eq!(check("nginx"), None);
     let given = check(
         "--health-cmd 'curl -f http://localhost/' --health-interval 5s --health-timeout 1s --health-retries 2 \
@@ -205,10 +209,11 @@ fn health_flags_set_the_health_check() {
     );
     // An update edits the existing check. Any health flag clears `NONE`; an empty command inherits the image's.
     let update = |line: &str, before: &HealthConfig| {
-        updated(line, |spec| spec.task_template.container_spec.healthcheck = Some(before.clone()))
+        updated(line, |spec| spec.task_template_mut().container_spec.healthcheck = Some(before.clone()))
             .task_template
             .container_spec
             .healthcheck
+            .clone()
             .expect("it is there")
     };
     assert_eq!(update("--health-retries 7", &expected), HealthConfig { retries: 7, ..expected.clone() });
@@ -221,10 +226,10 @@ fn health_flags_set_the_health_check() {
 #[test]
 fn swap_and_oom_flags_set_spec_fields() {
     let spec = created("--limit-memory 64M --memory-swap 128M --memory-swappiness 10 --oom-score-adj 100 nginx");
-    let resources = spec.task_template.resources.expect("resources");
+    let resources = spec.task_template.resources.clone().expect("resources");
     assert_eq!((resources.swap_bytes, resources.memory_swappiness), (Some(134_217_728), Some(10)));
     assert_eq!(spec.task_template.container_spec.oom_score_adj, 100);
-    let plain = created("--memory-swap -1 nginx").task_template.resources.expect("resources");
+    let plain = created("--memory-swap -1 nginx").task_template.resources.clone().expect("resources");
     assert_eq!((plain.swap_bytes, plain.memory_swappiness), (Some(-1), None));
 }
 

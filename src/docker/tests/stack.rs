@@ -123,7 +123,7 @@ fn a_service_becomes_a_spec() {
     let network =
         NetworkAttachmentConfig { target: "demo_default".into(), aliases: vec!["web".into()], ..Default::default() };
     assert_eq!(spec.task_template.networks, [network]);
-    let restart = spec.task_template.restart_policy.unwrap();
+    let restart = spec.task_template.restart_policy.clone().unwrap();
     assert_eq!((restart.condition.as_str(), restart.max_attempts), ("on-failure", Some(3)));
     assert_eq!(spec.update_config.unwrap().parallelism, 1);
     assert_eq!(spec.endpoint_spec.unwrap().ports[0].published_port, 8080);
@@ -258,7 +258,7 @@ fn daemon_with_web(change: impl Fn(&mut Service)) -> impl FnMut(&Request) -> Ans
     let mut web = services().into_iter().find(|service| service.spec.name == "web").expect("web");
     web.spec.name = "demo_web".into();
     web.spec.labels.insert("com.docker.stack.image".into(), "nginx:1.25".into());
-    web.spec.task_template.force_update = 7;
+    web.spec.task_template_mut().force_update = 7;
     change(&mut web);
     move |request| match request {
         Request::ServiceList { .. } => Ok(Response::Services(Arc::new(vec![web.clone()]))),

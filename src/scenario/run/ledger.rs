@@ -99,13 +99,19 @@ impl Ledger {
         };
         let arguments = || arguments.iter().flat_map(|word| word.splitn(2, '='));
         let values = || arguments().filter(|word| !word.starts_with('-')).map(str::to_owned);
+        let mut has_known_image = false;
         match name {
             "service create" => match arguments().skip_while(|word| *word != "--name").nth(1) {
                 Some(service) => {
                     self.services.insert(service.to_owned());
-                    let created =
-                        session.world().last_committed().into_iter().flat_map(|state| state.services_called(service));
-                    self.created_images.extend(created.map(|created| created.spec.task.image.clone()));
+                    let store = session.world().last_committed();
+                    if let Some(created) = store.and_then(|store| store.service_named(service)) {
+                        let image = &created.spec.task.image;
+                        has_known_image = command.changed;
+                        if self.created_images.insert(image.clone()) {
+                            self.images.insert(image.to_string());
+                        }
+                    }
                 }
                 None => self.add_objects(session),
             },
@@ -124,7 +130,9 @@ impl Ledger {
         if matches!(name, "stack deploy" | "lab-api" | "compose up") {
             self.add_objects(session);
         }
-        if matches!(name, "service create" | "service update" | "run" | "create" | "pull" | "push" | "tag") {
+        if !has_known_image
+            && matches!(name, "service create" | "service update" | "run" | "create" | "pull" | "push" | "tag")
+        {
             self.images.extend(values());
         }
         let kind = match command.effect {

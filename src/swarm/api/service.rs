@@ -6,6 +6,7 @@ use super::{
     ContainerSpec, Driver, GenericResource, Labels, NetworkAttachmentConfig, ObjectVersion, Platform, is_zero,
 };
 use serde::Serialize;
+use std::sync::Arc;
 
 /// A service.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -72,8 +73,8 @@ pub struct ServiceSpec {
     pub name: String,
     /// Service labels.
     pub labels: Labels,
-    /// The template for the service's tasks.
-    pub task_template: TaskSpec,
+    /// The template for the service's tasks, which the stored service and its tasks share.
+    pub task_template: Arc<TaskSpec>,
     /// The scheduling mode.
     pub mode: ServiceMode,
     /// Rolling update settings; `None` means the defaults.
@@ -85,6 +86,13 @@ pub struct ServiceSpec {
     /// Endpoint settings; `None` means VIP mode with no published ports.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint_spec: Option<EndpointSpec>,
+}
+
+impl ServiceSpec {
+    /// The template for a change, which copies it if it is shared.
+    pub fn task_template_mut(&mut self) -> &mut TaskSpec {
+        Arc::make_mut(&mut self.task_template)
+    }
 }
 
 /// A service's scheduling mode.

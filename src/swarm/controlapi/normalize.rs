@@ -17,7 +17,7 @@ pub(super) fn service(mut spec: ServiceSpec) -> Result<ServiceSpec, ApiError> {
 }
 
 fn convert(spec: &mut ServiceSpec) -> Result<(), String> {
-    let template = &mut spec.task_template;
+    let template = spec.task_template_mut();
     template.resources.iter_mut().try_for_each(resources)?;
     exact(&mut template.runtime, &["container"]).map_err(|_| "unsupported runtime")?;
     container(&mut template.container_spec)?;

@@ -170,7 +170,7 @@ pub fn port(port: &PortConfig) -> api::PortConfig {
 /// The spec as `service inspect` shows it (cli.md, example 12.50).
 fn with_defaults(spec: &ServiceSpec) -> api::ServiceSpec {
     let mut result = (*spec.api).clone();
-    let template = &mut result.task_template;
+    let template = result.task_template_mut();
     template.container_spec.stop_grace_period.get_or_insert(spec.task.stop_grace_period.as_nanos());
     template.container_spec.dns_config.get_or_insert_default();
     template.resources.get_or_insert_default();

@@ -13,7 +13,7 @@ use std::sync::Arc;
 ///
 /// A network does not exist.
 pub fn resolve_network_names(spec: &mut api::ServiceSpec, state: &State) -> Result<(), ApiError> {
-    for attachment in &mut spec.task_template.networks {
+    for attachment in &mut spec.task_template_mut().networks {
         attachment.target = networks::find(state, &attachment.target)?.id.text();
     }
     Ok(())

@@ -250,7 +250,7 @@ mod tests {
 
     fn spec(mode: api::ServiceMode) -> api::ServiceSpec {
         let container_spec = api::ContainerSpec { image: "app:v1".into(), ..api::ContainerSpec::default() };
-        let task_template = api::TaskSpec { container_spec, ..api::TaskSpec::default() };
+        let task_template = Arc::new(api::TaskSpec { container_spec, ..api::TaskSpec::default() });
         api::ServiceSpec { name: "web".into(), task_template, mode, ..api::ServiceSpec::default() }
     }
 

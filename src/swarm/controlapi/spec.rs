@@ -61,7 +61,7 @@ pub fn service(spec: api::ServiceSpec) -> Result<ServiceSpec, ApiError> {
     let ports = ports(spec.endpoint_spec.as_ref())?;
     let grace = template.container_spec.stop_grace_period.map_or(Duration::from_secs(10), Duration::from_nanos);
     let task = TaskSpec {
-        api: Arc::new(template.clone()),
+        api: template.clone(),
         image: template.container_spec.image.as_str().into(),
         constraints,
         preferences: placement.preferences.iter().map(|p| p.spread.spread_descriptor.as_str().into()).collect(),

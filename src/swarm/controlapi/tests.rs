@@ -50,7 +50,7 @@ impl Fixture {
 
     fn service(&mut self, name: &str, change: impl FnOnce(&mut api::ServiceSpec)) -> Result<String, String> {
         let mut spec = api::ServiceSpec { name: name.into(), ..api::ServiceSpec::default() };
-        spec.task_template.container_spec.image = "app:v1".into();
+        spec.task_template_mut().container_spec.image = "app:v1".into();
         change(&mut spec);
         self.write(|tx, env| services::create(&spec, tx, &mut env.ids, env.seed))
     }
@@ -71,7 +71,7 @@ fn grpc_error<T: std::fmt::Debug>(code: &str, text: &str) -> Result<T, String> {
 
 fn with_network(target: &str) -> impl FnOnce(&mut api::ServiceSpec) {
     let network = api::NetworkAttachmentConfig { target: target.into(), ..Default::default() };
-    |spec| spec.task_template.networks = vec![network]
+    |spec| spec.task_template_mut().networks = vec![network]
 }
 
 #[test]
@@ -215,7 +215,7 @@ fn with_secrets(secrets: &[(&str, &str, &str)]) -> impl FnOnce(&mut api::Service
         name: (*name).into(),
     };
     let secrets: Vec<_> = secrets.iter().map(reference).collect();
-    |spec| spec.task_template.container_spec.secrets = secrets
+    |spec| spec.task_template_mut().container_spec.secrets = secrets
 }
 
 #[test]

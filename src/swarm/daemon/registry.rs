@@ -211,7 +211,7 @@ pub(crate) fn pin_image(
         }
         _ => return (request, Vec::new()),
     };
-    let image = &mut spec.task_template.container_spec.image;
+    let image = &mut spec.task_template_mut().container_spec.image;
     // An invalid reference is passed on for the manager to reject.
     if !query || image.contains('@') || Reference::parse(image).is_err() {
         return (request, Vec::new());
@@ -227,7 +227,7 @@ pub(crate) fn pin_image(
         return (request, vec![warning]);
     };
     *image = format!("{image}@sha256:{digest}");
-    spec.task_template.placement.get_or_insert_default().platforms = platforms;
+    spec.task_template_mut().placement.get_or_insert_default().platforms = platforms;
     (request, Vec::new())
 }
 

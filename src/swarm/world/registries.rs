@@ -132,9 +132,9 @@ impl World {
             }
             return;
         }
-        let mut containers = self.hosts.iter().flat_map(|host| host.engine.containers.values());
+        let containers = || self.hosts.iter().flat_map(|host| host.engine.containers.values());
         let is_own = self.env.registry.needs_push(image, &self.env.catalogue).value;
-        if is_own || containers.any(|container| container.contents.name == "registry") {
+        if is_own || containers().any(|container| container.contents.name == "registry") {
             self.env.registry.distribution_mut().hosted.insert(domain.to_owned());
         } else if !self.env.registry.distribution.hosted.contains(domain) {
             self.env.assume(t!(images_no_registry, registry = domain));

@@ -17,6 +17,7 @@ use crate::swarm::api::{
 };
 use serde_json::{Map, Value, json};
 use sha2::{Digest, Sha256};
+use std::sync::Arc;
 
 const PROJECT: &str = "com.docker.compose.project";
 const SERVICE: &str = "com.docker.compose.service";
@@ -175,7 +176,7 @@ fn container_template(
     {
         context.assume(t!(assume_no_effect, setting = format!("docker compose: {setting}")));
     }
-    let task = service.task_template;
+    let task = Arc::unwrap_or_clone(service.task_template);
     let mut spec = task.container_spec;
     spec.privileges = None;
     if spec.image.is_empty() {

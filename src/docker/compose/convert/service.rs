@@ -260,7 +260,7 @@ pub fn service(
     Ok(ServiceSpec {
         name: scoped(stack, name),
         labels,
-        task_template,
+        task_template: task_template.into(),
         mode,
         update_config: deploy.update_config.as_ref().map(update_config),
         rollback_config: deploy.rollback_config.as_ref().map(update_config),

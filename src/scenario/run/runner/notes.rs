@@ -33,7 +33,7 @@ impl Runner<'_> {
         updates: &[Update],
     ) -> Vec<Note> {
         let intent = Intent { plan, review, updates, held_at: &self.held_at(), terminals: &self.terminals };
-        let mut reruns = Reruns::new(plan, review);
+        let mut reruns = Reruns::new(plan, review, updates);
         let mut judgements: Vec<_> = updates.iter().filter_map(|update| intent.judge(update, &mut reruns)).collect();
         judgements.sort_by_key(|judgement| judgement.release.at);
         let mut notes: Vec<Note> = Vec::new();

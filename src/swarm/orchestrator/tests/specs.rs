@@ -176,7 +176,7 @@ impl Spec {
             },
             update_config: Some(config(&self.update)),
             rollback_config: Some(config(&self.rollback)),
-            task_template: api::TaskSpec {
+            task_template: Arc::new(api::TaskSpec {
                 container_spec: api::ContainerSpec {
                     image: self.image.to_owned(),
                     env: if self.env.is_empty() { Vec::new() } else { vec![self.env.to_owned()] },
@@ -199,7 +199,7 @@ impl Spec {
                     .map(|key| api::NetworkAttachmentConfig { target: key.0.to_string(), ..Default::default() })
                     .collect(),
                 ..api::TaskSpec::default()
-            },
+            }),
             ..api::ServiceSpec::default()
         };
         if !self.label.is_empty() {
@@ -221,7 +221,7 @@ impl Spec {
             name: self.name.into(),
             task: Arc::new(TaskSpec {
                 dnsrr: false,
-                api: Arc::new(api.task_template.clone()),
+                api: api.task_template.clone(),
                 image: self.image.into(),
                 constraints: self
                     .constraints

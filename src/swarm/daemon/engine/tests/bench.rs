@@ -76,10 +76,10 @@ impl Bench {
     fn task(&self, spec: TaskSpec) -> Arc<Task> {
         let mut spec = crate::swarm::api::ServiceSpec {
             name: "web".into(),
-            task_template: spec,
+            task_template: Arc::new(spec),
             ..crate::swarm::api::ServiceSpec::default()
         };
-        spec.task_template.container_spec.image = "app:1".into();
+        spec.task_template_mut().container_spec.image = "app:1".into();
         let spec = service_spec(spec).expect("a test writes specs well");
         Arc::new(Task {
             key: TaskKey(self.current_task),

@@ -4,6 +4,7 @@ use crate::swarm::api;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::Arc;
 
 /// The contents of one recording file.
 #[derive(Clone, Debug)]
@@ -122,7 +123,7 @@ pub fn service_spec(spec: &Value, id_of: &dyn Fn(&str) -> Option<String>) -> api
         endpoint_spec: spec["ports"]
             .as_array()
             .map(|ports| api::EndpointSpec { mode: String::new(), ports: ports.iter().map(port).collect() }),
-        task_template: api::TaskSpec {
+        task_template: Arc::new(api::TaskSpec {
             container_spec: api::ContainerSpec {
                 image: text(spec, "image").to_owned(),
                 ..api::ContainerSpec::default()
@@ -145,6 +146,6 @@ pub fn service_spec(spec: &Value, id_of: &dyn Fn(&str) -> Option<String>) -> api
             }),
             force_update: number("force_update").unwrap_or_default(),
             ..api::TaskSpec::default()
-        },
+        }),
     }
 }
