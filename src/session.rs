@@ -535,10 +535,11 @@ impl Replay for Session {
     }
 
     fn weight(&self) -> usize {
-        // Clones share all chunks of the trace except the last, which is still being written.
-        const TRACE_TAIL: usize = 128 << 10;
-        let (kernel, net) = (self.world.env.kernel.weight(), self.world.env.net.weight());
-        kernel + net + self.world.hosts_weight() + self.terminals.len() * 1024 + TRACE_TAIL
+        self.world.clone_bytes() + self.terminals.len() * 1024
+    }
+
+    fn history_weight(&self) -> usize {
+        self.world.env.trace.old_bytes()
     }
 }
 

@@ -15,10 +15,17 @@ pub trait Replay: Clone {
     fn now(&self) -> Time;
     /// Approximate size of a clone in bytes, preferably excluding shared data.
     fn weight(&self) -> usize;
+    /// Approximate size in bytes of the history that it keeps for good, and shares with its clones.
+    fn history_weight(&self) -> usize {
+        0
+    }
 }
 
 /// Ratio of a checkpoint's distance to the gap around it: a seek replays at most a sixteenth of the run so far.
 const DENSITY: u64 = 16;
+
+/// The history can take the budget from the checkpoints, but for one of this many parts.
+const RESERVED_SHARE: usize = 3;
 
 /// Checkpoints of a large world are spaced so that at most this many bytes are copied per event.
 const BYTES_PER_EVENT: usize = 1024;
@@ -27,6 +34,8 @@ const BYTES_PER_EVENT: usize = 1024;
 struct Checkpoint<W> {
     number: u64,
     weight: usize,
+    /// See [`Checkpoints::charging`].
+    retained: usize,
     world: W,
 }
 
@@ -39,15 +48,14 @@ pub struct Checkpoints<W> {
     budget: usize,
     spacing: u64,
     entries: Vec<Checkpoint<W>>,
-    weight: usize,
     retained: fn(&W, &W) -> usize,
 }
 
 impl<W: Replay> Checkpoints<W> {
-    /// Creates an empty set. Checkpoints take at most `budget` bytes in total (but the first and the last are always
-    /// kept) and are at least `spacing` events apart.
+    /// Creates an empty set. Checkpoints and the history of the last take at most `budget` bytes in total (but the
+    /// first and the last are always kept). They are at least `spacing` events apart.
     pub fn new(budget: usize, spacing: u64) -> Checkpoints<W> {
-        Checkpoints { budget, spacing: spacing.max(1), entries: Vec::new(), weight: 0, retained: |_, _| 0 }
+        Checkpoints { budget, spacing: spacing.max(1), entries: Vec::new(), retained: |_, _| 0 }
     }
 
     /// Also charges each checkpoint `retained(checkpoint, next)` bytes, for data that was shared when it was taken and that
@@ -68,13 +76,14 @@ impl<W: Replay> Checkpoints<W> {
         // If the last checkpoint and the new one exceed the budget, free the last one first to limit peak memory.
         if let [_, .., last] = &self.entries[..]
             && last.number < number
-            && last.weight + weight > self.budget
+            && last.weight + weight > self.available()
         {
             self.remove(self.entries.len() - 1);
         }
         let at = self.entries.partition_point(|c| c.number <= number);
-        self.entries.insert(at, Checkpoint { number, weight, world: world.clone() });
-        self.weight += weight;
+        self.entries.insert(at, Checkpoint { number, weight, retained: 0, world: world.clone() });
+        self.charge_before(at);
+        self.charge_before(at + 1);
         self.thin(number);
     }
 
@@ -86,8 +95,22 @@ impl<W: Replay> Checkpoints<W> {
             .is_none_or(|c| number - c.number >= self.spacing.max((c.weight / BYTES_PER_EVENT) as u64))
     }
 
+    /// The part of the budget that the history leaves.
+    fn available(&self) -> usize {
+        let history = self.entries.last().map_or(0, |last| last.world.history_weight());
+        self.budget.saturating_sub(history).max(self.budget / RESERVED_SHARE)
+    }
+
     fn remove(&mut self, i: usize) {
-        self.weight -= self.entries.remove(i).weight;
+        self.entries.remove(i);
+        self.charge_before(i);
+    }
+
+    /// Updates what the checkpoint before position `i` retains.
+    fn charge_before(&mut self, i: usize) {
+        let Some(earlier) = i.checked_sub(1) else { return };
+        let retained = self.entries.get(i).map(|later| (self.retained)(&self.entries[earlier].world, &later.world));
+        self.entries[earlier].retained = retained.unwrap_or(0);
     }
 
     /// Removes checkpoints that are too dense for their distance from `focus` and from the end, then the least useful
@@ -104,7 +127,8 @@ impl<W: Replay> Checkpoints<W> {
                 i += 1;
             }
         }
-        while self.weight() > self.budget {
+        let available = self.available();
+        while self.weight() > available {
             // Evict the checkpoint with the lowest ratio of resulting gap to distance; on a tie, the oldest.
             let loss = |i: usize| {
                 (u128::from(gap(&self.entries, i)), u128::from(distance(&self.entries[i])) + u128::from(self.spacing))
@@ -158,7 +182,7 @@ impl<W: Replay> Checkpoints<W> {
     /// Discards the checkpoints after this event number.
     pub fn truncate_after(&mut self, number: u64) {
         self.entries.truncate(self.entries.partition_point(|c| c.number <= number));
-        self.weight = self.entries.iter().map(|c| c.weight).sum();
+        self.charge_before(self.entries.len());
     }
 
     /// The event numbers of the checkpoints.
@@ -174,8 +198,7 @@ impl<W: Replay> Checkpoints<W> {
 
     /// Total size in bytes.
     pub fn weight(&self) -> usize {
-        let retained = self.entries.windows(2).map(|pair| (self.retained)(&pair[0].world, &pair[1].world));
-        self.weight + retained.sum::<usize>()
+        self.entries.iter().map(|c| c.weight + c.retained).sum()
     }
 }
 
@@ -190,6 +213,7 @@ mod tests {
         kernel: Kernel<u32>,
         rng: Stream,
         end: u64,
+        history_per_event: usize,
     }
 
     impl Toy {
@@ -198,7 +222,7 @@ mod tests {
             (0..10).for_each(|i| {
                 kernel.schedule(Time::from_nanos(i64::from(i)), i);
             });
-            Toy { kernel, rng: Seed(3).stream("toy", &()), end }
+            Toy { kernel, rng: Seed(3).stream("toy", &()), end, history_per_event: 0 }
         }
 
         fn state(&self) -> (u64, Time, Fingerprint) {
@@ -224,6 +248,9 @@ mod tests {
         fn weight(&self) -> usize {
             1_000
         }
+        fn history_weight(&self) -> usize {
+            self.history_per_event * self.number() as usize
+        }
     }
 
     /// Runs a toy world. Returns its checkpoints and its state after each event.
@@ -247,6 +274,18 @@ mod tests {
             checkpoints.offer(&world);
         }
         assert_eq!(checkpoints.len(), 4);
+    }
+
+    #[test]
+    fn the_history_takes_the_budget_from_the_checkpoints_but_leaves_a_share() {
+        for (history_per_event, kept) in [(0, 30), (10, 20), (1_000, 10)] {
+            let mut world = Toy { history_per_event, ..Toy::new(1_000) };
+            let mut checkpoints = Checkpoints::new(30_000, 1);
+            while world.step() {
+                checkpoints.offer(&world);
+            }
+            assert_eq!(checkpoints.len(), kept);
+        }
     }
 
     proptest! {

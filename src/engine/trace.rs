@@ -93,6 +93,9 @@ pub struct Trace<R> {
 }
 
 impl<R: Clone> Trace<R> {
+    /// The size of a chunk. Clones share all but the last, which is still being written.
+    pub(crate) const CHUNK_BYTES: usize = (CHUNK * size_of::<Record<R>>()).next_multiple_of(ALLOCATION_UNIT);
+
     /// Creates an empty, enabled trace that keeps the last `window` records (rounded up to chunks of 1024), and older
     /// ones only if they are `notable`.
     pub fn new(window: usize, notable: fn(&R) -> bool) -> Trace<R> {
@@ -202,8 +205,17 @@ impl<R: Clone> Trace<R> {
     /// The size of the chunks that are in this trace's window but have left that of a later clone.
     pub(crate) fn bytes_dropped_by(&self, later: &Self) -> usize {
         let window_start = later.recent.front().unwrap_or(&later.tail).first;
-        let chunk_bytes = (CHUNK * size_of::<Record<R>>()).next_multiple_of(ALLOCATION_UNIT);
-        self.recent.partition_point(|chunk| chunk.first < window_start) * chunk_bytes
+        self.recent.partition_point(|chunk| chunk.first < window_start) * Self::CHUNK_BYTES
+    }
+
+    /// The size of the notable records that have left the window.
+    pub(crate) fn old_bytes(&self) -> usize {
+        self.old.len() * Self::CHUNK_BYTES
+    }
+
+    /// The size of the chunks in the window.
+    pub(crate) fn window_bytes(&self) -> usize {
+        self.recent.len() * Self::CHUNK_BYTES
     }
 
     /// How many records are kept.
@@ -260,11 +272,6 @@ impl<R: Clone> Trace<R> {
     /// The first record of an event.
     pub fn get(&self, event: EventId) -> Option<&Record<R>> {
         self.of(event).next()
-    }
-
-    /// Approximate size in bytes, including shared chunks but not heap data owned by records.
-    pub fn weight(&self) -> usize {
-        self.len * size_of::<Record<R>>()
     }
 }
 

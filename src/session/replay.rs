@@ -73,6 +73,13 @@ impl Script {
         (!is_finished).then_some(next)
     }
 
+    /// The last position up to which two runs have the same history.
+    pub fn common_position(&self, other: &Self) -> u64 {
+        let same = self.inputs.iter().zip(&*other.inputs).take_while(|(own, other)| own == other).count();
+        let until = |script: &Self| script.inputs.get(same).map_or(script.end, |entry| entry.at).event + same as u64;
+        until(self).min(until(other))
+    }
+
     /// Advances the clock to the next input, if no event comes first. Returns whether time has passed.
     fn wait_for_input(&self, session: &mut Session) -> bool {
         let Some(at) = self.due(session).map(|entry| entry.at.at) else { return false };
@@ -166,8 +173,18 @@ impl Session {
         observed: Observed,
         each: &mut dyn FnMut(&mut Self),
     ) -> Result<Self, ReplayError> {
+        Self::new(&recording.start).replay_rest(recording, observed, each)
+    }
+
+    /// Like [`Self::replay_exactly`], for a session that has replayed the start of the recording.
+    pub(crate) fn replay_rest(
+        self,
+        recording: &Recording,
+        observed: Observed,
+        each: &mut dyn FnMut(&mut Self),
+    ) -> Result<Self, ReplayError> {
         let script = Script { inputs: recording.inputs.clone(), end: recording.end };
-        let mut session = Self::new(&recording.start);
+        let mut session = self;
         while script.next_at(&mut session).is_some_and(|at| at <= recording.end.at) {
             if observed == Observed::StepsAndPauses && script.wait_for_input(&mut session) {
                 each(&mut session);

@@ -5,6 +5,7 @@
 //! docs/internals/architecture.md §3.
 
 mod aside;
+mod branch;
 mod branch_limit;
 mod editing;
 mod excerpt;
@@ -14,6 +15,7 @@ mod travel;
 mod undo;
 pub(super) mod writes;
 
+pub use branch::Branch;
 pub use editing::EditorNotice;
 pub use journal::JournalItem;
 
@@ -41,11 +43,8 @@ pub(super) const NOW: &str = "now";
 /// Spacing of the extra snapshots taken close to a seek target, which make the next step back fast.
 const SNAPSHOT_SPACING: u64 = 512;
 
-/// The memory budget for all checkpoints, in bytes.
-pub const CHECKPOINT_BUDGET: usize = 256 << 20;
-
-/// Maximum number of branches. The oldest is dropped first.
-pub const MAX_BRANCHES: usize = 64;
+/// The memory budget for the checkpoints and the trace, in bytes. That for [branches](branch) comes on top.
+const CHECKPOINT_BUDGET: usize = 160 << 20;
 
 /// A session with its history and branches.
 #[derive(Clone, Debug)]
@@ -65,7 +64,6 @@ pub struct Timeline {
     /// When the present left an earlier history, if it did.
     forked_at: Option<Time>,
     branches: Vec<Branch>,
-    branches_created: usize,
     /// The language of displayed output.
     locale: Locale,
     /// Whether `help` lists the lesson commands first.
@@ -76,26 +74,9 @@ pub struct Timeline {
     has_editor: bool,
     /// See [`Self::suggest_put`].
     is_real_file: fn(&str) -> bool,
-    journal: Vec<journal::Entry>,
+    /// Branches share its entries.
+    journal: Vec<Arc<journal::Entry>>,
     excerpt: Option<Arc<excerpt::Excerpt>>,
-}
-
-/// A future that was abandoned by a fork or an undo.
-#[derive(Clone, Debug)]
-pub struct Branch {
-    /// The name: `branch-1`, `branch-2` and so on.
-    pub name: String,
-    head: Session,
-    /// The branch's terminal input and output.
-    journal: Vec<journal::Entry>,
-    forked_at: Option<Time>,
-}
-
-impl Branch {
-    /// The branch's last moment.
-    pub fn end(&self) -> super::Moment {
-        self.head.moment()
-    }
 }
 
 /// The result of a fork.
@@ -193,7 +174,7 @@ impl Timeline {
         let hosts = session.world().hosts().len() as u64;
         let spacing = CHECKPOINT_SPACING + CHECKPOINT_SPACING_PER_HOST * hosts;
         let mut checkpoints = Checkpoints::<Session>::new(CHECKPOINT_BUDGET, spacing)
-            .charging(|earlier, later| earlier.world.env.trace.bytes_dropped_by(&later.world.env.trace));
+            .charging(|earlier, later| earlier.world.bytes_dropped_by(&later.world));
         checkpoints.offer(&session);
         let due = session.position() + spacing;
         Self {
@@ -211,7 +192,6 @@ impl Timeline {
             nearby_snapshot: None,
             branches: Vec::new(),
             forked_at: None,
-            branches_created: 0,
             journal: Vec::new(),
             excerpt: None,
         }
@@ -351,7 +331,7 @@ impl Timeline {
 
     /// The number of forks so far, including those of `undo` and of restarted steps.
     pub(crate) fn fork_count(&self) -> usize {
-        self.branches_created
+        self.branches.len()
     }
 
     /// Changes a terminal's width, in the present.

@@ -28,6 +28,7 @@ mod idle;
 mod links;
 pub mod load;
 mod manager;
+mod memory;
 pub(crate) mod quorum;
 mod raft_calls;
 pub mod record;
@@ -489,6 +490,6 @@ impl Replay for World {
     }
 
     fn weight(&self) -> usize {
-        self.env.kernel.weight() + self.env.net.weight() + self.env.trace.weight() + self.hosts_weight()
+        self.clone_bytes()
     }
 }

@@ -301,3 +301,47 @@ fn invalid_seeks_and_waits_are_reported() {
     // Seeking beyond the present also fails from the past.
     assert!(fixture.run("seek 31s").contains("has only reached 30.000s"));
 }
+
+#[test]
+fn a_branch_is_rebuilt_from_its_inputs_once_its_session_is_dropped() {
+    let lines = [
+        "kill w1; wait 30s",
+        "kill m1; wait 20s",
+        "docker service update -d --image nginx:1.26 --update-order start-first web; wait 4s",
+        "echo kept > note; docker service update -d --force web; wait 3s; docker service rollback -d web",
+    ];
+    let mut fixture = Fixture::new();
+    fixture.run("docker service create -d --name web --replicas 3 nginx; wait 10s");
+    let mut left = Vec::new();
+    for line in lines {
+        fixture.run("docker node update --label-add round=$RANDOM w2");
+        fixture.run(line);
+        fixture.run("mark here");
+        let timeline = &fixture.timeline;
+        let journal = Vec::from_iter(timeline.journal().map(|(_, item)| item.clone()));
+        left.push((snapshot(timeline.present()), timeline.recording().to_text(), journal));
+        fixture.run("undo");
+    }
+    // Each return changes the history whose checkpoints the next replay starts from.
+    for index in [0, 3, 1, 2] {
+        fixture.timeline.unload_branches(usize::MAX, 0);
+        assert_eq!(fixture.timeline.switch(&format!("branch-{}", index + 1)), Ok(true));
+        let timeline = &fixture.timeline;
+        let journal = Vec::from_iter(timeline.journal().map(|(_, item)| item.clone()));
+        assert_eq!((snapshot(timeline.present()), timeline.recording().to_text(), journal), left[index]);
+    }
+    fixture.run("wait 1m");
+    let replayed = Session::replay(&fixture.timeline.recording()).unwrap();
+    assert_eq!(replayed.session.fingerprint(), fixture.timeline.present().fingerprint());
+}
+
+#[test]
+fn no_number_of_undos_drops_a_branch() {
+    let mut fixture = Fixture::new();
+    for number in 1..=70 {
+        fixture.run(&format!("echo {number} > note"));
+        fixture.run("undo");
+    }
+    fixture.run("seek branch-1");
+    assert_eq!(fixture.run("cat note"), "1\n");
+}

@@ -39,20 +39,30 @@ pub(super) struct Entry {
     item: JournalItem,
     /// Kept so that the scrollback can be rendered again in another language.
     message: Option<Arc<Text>>,
+    locale: Locale,
 }
 
 impl Timeline {
     /// Sets the language of displayed output, including the scrollback. Pipes, files, checks and recordings are not affected.
     pub fn set_locale(&mut self, locale: Locale) {
-        if std::mem::replace(&mut self.locale, locale) == locale {
-            return;
+        if std::mem::replace(&mut self.locale, locale) != locale {
+            self.render_journal();
         }
-        let branches = self.branches.iter_mut().flat_map(|branch| &mut branch.journal);
-        for entry in self.journal.iter_mut().chain(branches) {
+    }
+
+    /// Renders the scrollback in the present language.
+    pub(super) fn render_journal(&mut self) {
+        for entry in self.journal.iter_mut().filter(|entry| entry.locale != self.locale) {
+            let entry = Arc::make_mut(entry);
+            entry.locale = self.locale;
             if let (JournalItem::Printed(chunk), Some(message)) = (&mut entry.item, &entry.message) {
-                chunk.text = message.render(locale);
+                chunk.text = message.render(self.locale);
             }
         }
+    }
+
+    fn record(&mut self, position: u64, terminal: TerminalId, item: JournalItem, message: Option<Arc<Text>>) {
+        self.journal.push(Arc::new(Entry { position, terminal, item, message, locale: self.locale }));
     }
 
     /// The language of displayed output.
@@ -109,7 +119,7 @@ impl Timeline {
                 (output.chunk.text, output.message) = (help.to_string(), Some(help.into()));
             }
             let (message, chunk) = (output.message.clone(), output.render(self.locale));
-            self.journal.push(Entry { position, terminal, item: JournalItem::Printed(chunk.clone()), message });
+            self.record(position, terminal, JournalItem::Printed(chunk.clone()), message);
             chunks.push(chunk);
         }
         chunks
@@ -132,13 +142,7 @@ impl Timeline {
     }
 
     pub(super) fn record_input(&mut self, terminal: TerminalId, prompt: Prompt, text: &str) {
-        let position = self.head.position();
-        self.journal.push(Entry {
-            position,
-            terminal,
-            item: JournalItem::Typed(prompt, text.to_owned()),
-            message: None,
-        });
+        self.record(self.head.position(), terminal, JournalItem::Typed(prompt, text.to_owned()), None);
     }
 
     /// Records a line of input that a command has read.
@@ -147,7 +151,7 @@ impl Timeline {
         let Some(text) = std::str::from_utf8(line).ok().filter(|text| text.ends_with('\n')) else { return };
         let text = text.to_owned();
         let item = JournalItem::Printed(Chunk { stderr: false, text });
-        self.journal.push(Entry { position, terminal, item, message: None });
+        self.record(position, terminal, item, None);
     }
 
     /// Records the input and output of one replay step. `inputs` counts the inputs already recorded, and `previous` holds
@@ -166,7 +170,7 @@ impl Timeline {
                     let host =
                         before(terminal).map_or_else(|| session.terminal(*terminal).host, |previous| previous.host);
                     let item = JournalItem::Typed(Prompt::of(&session.world, host), Marker::strip_all(text).into());
-                    self.journal.push(Entry { position, terminal: *terminal, item, message: None });
+                    self.record(position, *terminal, item, None);
                 }
                 Input::LocalFile { terminal, content: Ok(line) }
                     if before(terminal).is_some_and(|previous| previous.echoes) =>

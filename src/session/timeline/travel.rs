@@ -1,8 +1,6 @@
-//! The moves on a timeline: seek, step back, undo, fork and switching branches.
+//! The moves on a timeline: seek, step back and fork.
 
-use super::{
-    Branch, ForkOutcome, MAX_BRANCHES, NOW, SNAPSHOT_SPACING, Timeline, TravelError, checkpoint_if_due, journal,
-};
+use super::{ForkOutcome, NOW, SNAPSHOT_SPACING, Timeline, TravelError, checkpoint_if_due};
 use crate::engine::{Duration, EventId, Time};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
@@ -323,7 +321,7 @@ impl Timeline {
         self.seek_until(position, |session| session.position() >= position)
     }
 
-    fn nearest(&self, position: u64) -> Session {
+    pub(super) fn nearest(&self, position: u64) -> Session {
         let checkpoint = self.checkpoints.nearest(position);
         let near = self.nearby_snapshot.as_ref().filter(|near| near.position() <= position);
         let nearest = checkpoint.into_iter().chain(near).max_by_key(|session| session.position());
@@ -378,7 +376,7 @@ impl Timeline {
             self.seek_present();
             return Ok(());
         }
-        if self.switch(name) {
+        if self.switch(name)? {
             return Ok(());
         }
         let marks = self.head.marks.iter().map(|mark| mark.name.as_str());
@@ -420,8 +418,7 @@ impl Timeline {
         }
         let journal = self.journal.clone();
         self.journal.retain(|entry| entry.position <= position);
-        self.checkpoints.truncate_after(position);
-        (self.nearby_snapshot, self.next_checkpoint) = (None, 0);
+        self.keep_checkpoints_until(position);
         let forked_at = self.forked_at.replace(self.head.world.now());
         self.add_branch(head, journal, forked_at)
     }
@@ -451,47 +448,11 @@ impl Timeline {
         ForkOutcome { kept, given_up: running }
     }
 
-    fn add_branch(&mut self, head: Session, journal: Vec<journal::Entry>, forked_at: Option<Time>) -> String {
-        self.branches_created += 1;
-        let name = format!("branch-{}", self.branches_created);
-        self.branches.push(Branch { name: name.clone(), head, journal, forked_at });
-        if self.branches.len() > MAX_BRANCHES {
-            self.branches.remove(0);
-        }
-        name
-    }
-
-    /// Returns to an earlier copy of this timeline, and to the moment that it showed. The present becomes a branch.
-    pub(crate) fn return_to(&mut self, mut earlier: Self) {
-        earlier.set_locale(self.locale);
-        earlier.set_sides(self.sides().clone());
-        earlier.branches = std::mem::take(&mut self.branches);
-        earlier.branches_created = self.branches_created;
-        let later = std::mem::replace(self, earlier);
-        self.add_branch(later.head, later.journal, later.forked_at);
-    }
-
-    /// Swaps the present with the named branch. Returns false if there is no such branch.
-    pub fn switch(&mut self, name: &str) -> bool {
-        let Some(branch) = self.branches.iter_mut().find(|branch| branch.name == name) else { return false };
-        std::mem::swap(&mut self.head, &mut branch.head);
-        self.head.set_sides(branch.head.experiment_setup().sides.clone());
-        std::mem::swap(&mut self.journal, &mut branch.journal);
-        std::mem::swap(&mut self.forked_at, &mut branch.forked_at);
-        self.view = None;
-        let shared = common_position(&self.head, &branch.head);
-        self.checkpoints.truncate_after(shared);
-        (self.nearby_snapshot, self.next_checkpoint) = (None, 0);
-        true
-    }
-}
-
-impl Timeline {
-    /// Returns a copy of the timeline switched to the named branch, for side-by-side viewing, or `None` if there is no
-    /// such branch.
-    pub fn beside(&self, name: &str) -> Option<Self> {
-        let mut other = Self { view: None, nearby_snapshot: None, ..self.clone() };
-        other.switch(name).then_some(other)
+    /// Drops the checkpoints of a history that the present has left at this position.
+    pub(super) fn keep_checkpoints_until(&mut self, position: u64) {
+        self.checkpoints.truncate_after(position);
+        self.nearby_snapshot.take_if(|near| near.position() > position);
+        self.next_checkpoint = 0;
     }
 }
 
@@ -499,14 +460,4 @@ impl Timeline {
 fn step_to_skipped(session: &mut Session, limit: Time) -> bool {
     let next = session.world.next_skipped_time().filter(|at| *at < limit);
     next.map(|at| session.world.env.kernel.advance_to(at)).is_some()
-}
-
-/// Returns the last position up to which two sessions have the same history.
-fn common_position(a: &Session, b: &Session) -> u64 {
-    let same = a.inputs.iter().zip(&*b.inputs).take_while(|(a, b)| a == b).count();
-    let until = |session: &Session| match session.inputs.get(same) {
-        Some(entry) => entry.at.event + same as u64,
-        None => session.position(),
-    };
-    until(a).min(until(b))
 }

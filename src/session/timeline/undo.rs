@@ -72,8 +72,9 @@ impl Timeline {
 
     /// Names the files that differ in a branch which has just been left.
     pub(super) fn files_left_in(&self, branch: &Branch, id: TerminalId) -> Option<Text> {
-        let notice = t!(travel_reverted, files = self.head.changed_files(&branch.head, id)?);
-        let [here, there] = [&self.head, &branch.head]
+        let left = branch.session()?;
+        let notice = t!(travel_reverted, files = self.head.changed_files(left, id)?);
+        let [here, there] = [&self.head, left]
             .map(|session| (0..session.inputs.len()).filter(|index| session.is_share_import(*index)).count());
         Some(if here < there { Text::join([notice, t!(travel_share_outdated)], "\n") } else { notice })
     }

@@ -11,6 +11,7 @@
 pub mod access_log;
 mod command;
 mod container;
+mod containers;
 mod database;
 mod dependency;
 pub(crate) mod disk;
@@ -137,7 +138,7 @@ pub struct Engine {
     /// Files on the host's disk, available to mounts.
     pub paths: super::mounts::HostFileSystem,
     /// All containers, including exited ones.
-    pub containers: BTreeMap<ContainerId, Container>,
+    pub containers: containers::Containers,
     /// The container of each task.
     by_task: BTreeMap<TaskKey, ContainerId>,
     /// The containers of tasks that `by_task` has lost through `docker rename`.
@@ -370,7 +371,7 @@ impl Engine {
         self.create_mount_sources(&mut container, cx.now, out);
         self.populate_volumes(&container);
         events::container(&container, "create", &[], self.ahead, cx, out);
-        self.containers.insert(container.id, container);
+        self.containers.insert(container);
     }
 
     fn start_task(&mut self, task: &Arc<Task>, operation: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {

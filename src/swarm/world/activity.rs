@@ -7,9 +7,6 @@ use crate::net::HostId;
 /// Length of the ring of recently changed hosts.
 const RECENT: usize = 256;
 
-/// Roughly what a task adds to a checkpoint: its container, its agent's state and its entries in the leader's loops.
-const TASK_WEIGHT: usize = 1536;
-
 #[derive(Clone, Debug)]
 pub(super) struct Activity {
     /// Every host that has ever run a manager, sorted.
@@ -94,12 +91,5 @@ impl World {
             }
             _ => self.hosts.iter().map(|host| host.id).collect(),
         }
-    }
-
-    /// Roughly the bytes that a checkpoint's hosts and requests occupy once the run has changed them all.
-    pub(crate) fn hosts_weight(&self) -> usize {
-        let containers: usize = self.hosts.iter().map(|host| host.engine.containers.len()).sum();
-        let tasks = self.manager_hosts().filter_map(|host| Some(host.manager.as_ref()?.state.tasks.len()));
-        4096 * self.hosts.len() + TASK_WEIGHT * tasks.fold(containers, usize::max) + self.env.requests.weight()
     }
 }

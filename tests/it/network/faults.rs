@@ -362,8 +362,8 @@ fn failed_request_counts_match_a_real_swarm() {
 fn without_quorum_a_crash_fails_at_most_one_request() {
     let world = prepare_world(3, true);
     let killed = ["m2", "m3"].map(|name| (5_000, Fault::KillDaemon(host(&world, name))));
-    let mut containers = world.host(host(&world, "w1")).engine.containers.values();
-    let victim = containers.find(|c| c.runs() && c.task().is_some_and(|task| &*task.service_name == "svc"));
+    let containers = &world.host(host(&world, "w1")).engine.containers;
+    let victim = containers.values().find(|c| c.runs() && c.task().is_some_and(|task| &*task.service_name == "svc"));
     let crash = Fault::Crash { host: host(&world, "w1"), container: victim.expect("a running server").id, code: 137 };
     let faults = killed.into_iter().chain([(35_000, crash)]).collect();
     for (load, fault_time) in run_experiment(world, [0, 1, 2, 3], 500, 96, faults) {

@@ -203,7 +203,7 @@ impl Daemon<'_> {
         let id = container.id;
         // This is how `docker run -i` supplies the input of a container before it starts.
         if request.main && request.command.is_empty() && container.state == ContainerState::Created {
-            self.engine.containers.entry(id).and_modify(|own| own.runtime.input = Some(request.stdin.as_str().into()));
+            self.engine.containers.update(id, |own| own.runtime.input = Some(request.stdin.as_str().into()));
             self.reply(request_id, Ok(Response::Executed(Arc::default())));
             return Ok(());
         }

@@ -187,7 +187,7 @@ impl Engine {
             let stdin = container.runtime.input.take().as_deref().unwrap_or_default().to_owned();
             let request = ExecRequest { command: container.runtime.argv().to_vec(), stdin, ..ExecRequest::default() };
             let number = self.spawn(id, request, Role::Main, cx.now, out);
-            self.containers.entry(id).and_modify(|container| container.runtime.main = Some(number));
+            self.containers.update(id, |container| container.runtime.main = Some(number));
         } else if let Some((words, skipped)) = self.containers.get(&id).map(|container| container.runtime.argv.clone())
         {
             self.start_server(id, &words[skipped..], cx, out);

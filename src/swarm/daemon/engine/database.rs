@@ -284,7 +284,7 @@ impl Engine {
             _ => data.phase = DataPhase::Open,
         }
         let needs_timer = data.next_step.is_some();
-        self.containers.entry(id).and_modify(|container| container.runtime.data = Some(Box::new(data)));
+        self.containers.update(id, |container| container.runtime.data = Some(Box::new(data)));
         if needs_timer {
             self.arm_exit_timer(id, out);
         }

@@ -129,7 +129,7 @@ impl Engine {
         let command = stand_in.map_or_else(|| program::test_command(&health.check().test), <[String]>::to_vec);
         let request = ExecRequest { command, ..ExecRequest::default() };
         let number = self.spawn(id, request, Role::HealthCheck, start, out);
-        self.containers.entry(id).and_modify(|container| container.runtime.check = Some(number));
+        self.containers.update(id, |container| container.runtime.check = Some(number));
         self.arm_health(id, out);
         true
     }

@@ -275,7 +275,7 @@ impl Engine {
         if let Some(at) = proxy.as_ref().and_then(|proxy| proxy.next_step) {
             self.spawn(id, ExecRequest::default(), Role::Proxy, at, out);
         }
-        self.containers.entry(id).and_modify(|container| container.runtime.proxy = proxy.map(Arc::new));
+        self.containers.update(id, |container| container.runtime.proxy = proxy.map(Arc::new));
     }
 
     /// Schedules a refresh of each Docker provider, if an event after the first `earlier` ones concerns it.

@@ -92,7 +92,7 @@ impl Engine {
         cx: &EngineContext<'_>,
         out: &mut EngineOutbox,
     ) {
-        self.containers.entry(id).and_modify(|container| container.runtime.refusal = Some(error.refusal));
+        self.containers.update(id, |container| container.runtime.refusal = Some(error.refusal));
         self.end_server(id, error.status, cx, out);
         if !error.message.is_empty() {
             self.log_errors(id, &[error.message], cx.now, out);
