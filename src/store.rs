@@ -34,7 +34,7 @@ pub(crate) use autosave::{Autosave, Notice};
 pub(crate) use data_folder::DataFolder;
 #[cfg(feature = "native")]
 pub(crate) use disk::RealDisk;
-pub(crate) use files::{Disk, Files, Grade, back_up, backups};
+pub(crate) use files::{Files, Grade, back_up, backups};
 pub(crate) use hand_in::{HandIn, file_beside};
 pub(crate) use listing::{Damaged, Listing, Row};
 pub(crate) use local_storage::{LocalStorage, Write};
@@ -242,6 +242,19 @@ impl Store {
 
     pub(crate) fn location(&self, entry: &Entry) -> String {
         self.backend.as_ref().map_or_else(|_| String::new(), |backend| backend.location(&entry.name))
+    }
+
+    /// Stores a lab beside the others, without making it the latest.
+    fn keep_lab(&self, lab: &autosave::Version) -> Result<(), Text> {
+        let backend = self.backend.clone()?;
+        let summary = Summary {
+            format: FORMAT,
+            saved_at: backend.now(),
+            bytes: Some(lab.text.len()),
+            ..Summary::of(&lab.recording)
+        };
+        let name = backend.free_name(&Group::Labs);
+        backend.write(&Entry { name, group: Group::Labs, summary, text: lab.text.to_string() })
     }
 
     /// An entry's score. Earlier releases stored none, so their entries are graded.

@@ -22,7 +22,7 @@ use std::rc::Rc;
 fn data_folder() -> Result<DataFolder, Text> {
     let mut root = create_lessons_folder()?;
     root.pop();
-    Ok(DataFolder { disk: Rc::new(RealDisk), root })
+    Ok(DataFolder::new(Rc::new(RealDisk), root))
 }
 
 /// The user's files. `course` is the folder whose causes their incidents use.
@@ -127,7 +127,7 @@ impl Saver {
         check_record_file(path)?;
         // Until it is converted, a scenario file holds the recording. An attempt would take it for its file to hand in.
         if !is_stream(path) && !self.autosave.is_attempt() {
-            self.autosave.record_to(files(None), path);
+            self.autosave.record_to(files(None), path, || store(None));
         }
         self.on_exit = if is_written_on_exit(path) { OnExit::Write(path.to_owned()) } else { OnExit::Create };
         Some(self)

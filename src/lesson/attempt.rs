@@ -3,7 +3,7 @@
 use super::translations::Translations;
 use super::{Claim, Entry, Follower, Guide, Lesson, LessonText, Restored, Sources, revision, text};
 use crate::i18n::Locale;
-use crate::session::{Input, Observed, Recording, Timeline};
+use crate::session::{Input, MODEL, Observed, Recording, Timeline};
 use std::sync::Arc;
 
 /// A lesson that is ready for the student's next input.
@@ -41,22 +41,48 @@ impl Attempt {
         let original = revision(entry, sources, Claim::of(recording)?.1.revision)
             .filter(|old| covers(current, old) || !archived_texts(entry, sources, old).is_empty());
         let lesson = original.as_ref().unwrap_or(current);
-        let restored = Restored::replay_whole(recording, lesson).ok()?;
-        let mut recording = restored.session.recording();
+        // One replay usually serves both to check the recording and to build its timeline.
+        let expected = without_exit(recording);
+        let opened = if recording.model == MODEL { follow(&expected, lesson) } else { None };
+        let progress = opened.as_ref().map(|(timeline, follower)| (timeline.present().clone(), follower.clone()));
+        let restored = Restored::replay_whole(recording, lesson, progress).ok()?;
+        let mut resumed = restored.session.recording();
         if let Some(exited) = restored.session.terminals().iter().find(|terminal| terminal.exited) {
             // If the student left with `exit`, resume just before that line.
             let typed_there = |input: &Input| matches!(input, Input::Typed { terminal, .. } if *terminal == exited.id);
-            let last = recording.inputs.iter().rposition(|entry| typed_there(&entry.input))?;
-            (recording.end, recording.fingerprint) = (recording.inputs[last].at, None);
-            Arc::make_mut(&mut recording.inputs).truncate(last);
+            resumed = before_input(&resumed, resumed.inputs.iter().rposition(|entry| typed_there(&entry.input))?);
         }
-        let mut follower = Follower::new(lesson.clone(), Claim::of(&recording)?.0);
-        let (timeline, _) =
-            Timeline::replay_observing(&recording, Observed::StepsAndPauses, |session| follower.follow(session))
-                .ok()?;
+        let (timeline, follower) = match opened {
+            Some(opened) if restored.is_exact && resumed.inputs.len() == expected.inputs.len() => opened,
+            _ => follow(&resumed, lesson)?,
+        };
         let guide = Guide::resume(follower, &timeline)?;
         Some(Self { timeline, guide, remarks: restored.remarks(locale) })
     }
+}
+
+/// Replays a recording of the current model, with the student's progress.
+fn follow(recording: &Recording, lesson: &Arc<Lesson>) -> Option<(Timeline, Follower)> {
+    let mut follower = Follower::new(lesson.clone(), Claim::of(recording)?.0);
+    let replayed = Timeline::replay_observing(recording, Observed::StepsAndPauses, |session| follower.follow(session));
+    Some((replayed.ok()?.0, follower))
+}
+
+/// The recording before its last line, if that is `exit`. Only a replay tells whether it has closed the terminal.
+fn without_exit(recording: &Recording) -> Recording {
+    let mut lines = recording.inputs.iter().enumerate().filter_map(|(index, entry)| match &entry.input {
+        Input::Typed { text, .. } => Some((index, text)),
+        _ => None,
+    });
+    match lines.next_back() {
+        Some((index, text)) if text.trim() == "exit" => before_input(recording, index),
+        _ => recording.clone(),
+    }
+}
+
+fn before_input(recording: &Recording, index: usize) -> Recording {
+    let inputs = Arc::new(recording.inputs[..index].to_vec());
+    Recording { inputs, end: recording.inputs[index].at, fingerprint: None, ..recording.clone() }
 }
 
 impl Claim {

@@ -47,7 +47,12 @@ pub struct Restored {
     /// The student's progress at the end.
     pub flow: Flow,
     pub(super) remarks: Vec<Text>,
+    /// Its inputs and events are those of the recording.
+    pub(super) is_exact: bool,
 }
+
+/// The state of an exact replay that has got through some or all of a recording.
+pub(super) type Progress = (Session, Follower);
 
 /// Whether a recording ends in a step that its own model may have completed with another answer of `why`.
 fn may_need_other_why(recording: &Recording, flow: &Flow) -> bool {
@@ -75,15 +80,24 @@ impl Restored {
     /// # Errors
     /// [`Outcome::Refused`] if the file was edited, [`Outcome::Unknown`] if it cannot be replayed.
     pub fn replay(recording: &Recording, lesson: &Arc<Lesson>) -> Result<Self, Outcome> {
-        Self::replay_within(recording, lesson, MAX_GRADED_EVENTS)
+        Self::replay_within(recording, lesson, MAX_GRADED_EVENTS, None)
     }
 
     /// Like [`Self::replay`], however long the recording is. A student must be able to reopen it in order to shorten it.
-    pub(super) fn replay_whole(recording: &Recording, lesson: &Arc<Lesson>) -> Result<Self, Outcome> {
-        Self::replay_within(recording, lesson, recording.end.event.saturating_add(MAX_GRADED_EVENTS))
+    pub(super) fn replay_whole(
+        recording: &Recording,
+        lesson: &Arc<Lesson>,
+        from: Option<Progress>,
+    ) -> Result<Self, Outcome> {
+        Self::replay_within(recording, lesson, recording.end.event.saturating_add(MAX_GRADED_EVENTS), from)
     }
 
-    fn replay_within(recording: &Recording, lesson: &Arc<Lesson>, max_events: u64) -> Result<Self, Outcome> {
+    fn replay_within(
+        recording: &Recording,
+        lesson: &Arc<Lesson>,
+        max_events: u64,
+        from: Option<Progress>,
+    ) -> Result<Self, Outcome> {
         let found = Claim::find(recording.inputs.iter().map(|entry| &entry.input));
         let (start_index, claim) = found
             .filter(|(_, claim)| claim.id == lesson.id)
@@ -109,21 +123,22 @@ impl Restored {
             remarks.push(t!(replay_other_revision, recorded = claim.revision, current = lesson.revision));
         }
         if same_setup || same_model {
-            match replay_exactly(recording, start_index, lesson) {
+            let start = || (Session::new(&recording.start), Follower::new(lesson.clone(), start_index));
+            match replay_exactly(recording, from.unwrap_or_else(start)) {
                 // The events are the same, but that model may have judged them by other rules.
                 Ok((_, Some(flow))) if !same_model && (flow.missed_step || flow.phase() == Phase::Broken) => {}
                 Ok((_, Some(flow))) if may_need_other_why(recording, &flow) => {}
                 Ok((session, Some(_))) if needs_earlier_releases(recording, &session) => {}
                 Ok((session, Some(_))) if needs_earlier_damage(recording, timeline.present(), &session) => {}
                 Ok((session, Some(flow))) if same_setup && flow.foul.is_none() => {
-                    return Ok(Self { session, flow, remarks });
+                    return Ok(Self { session, flow, remarks, is_exact: true });
                 }
                 Err(error) if same_model => return Err(Outcome::Refused(error.to_string())),
                 _ => {}
             }
         }
         remarks.push(if same_commands { t!(replay_not_exact) } else { t!(replay_other_setup) });
-        let mut restored = Self { session: timeline.present().clone(), flow: guide.flow, remarks };
+        let mut restored = Self { session: timeline.present().clone(), flow: guide.flow, remarks, is_exact: false };
         restored.replay_student(recording, start_index, claim.revision == lesson.revision, max_events)?;
         Ok(restored.with_remark_on_why(recording))
     }
@@ -217,7 +232,7 @@ impl Restored {
         next: &session::Entry,
         last_query: Option<Input>,
     ) -> Result<bool, String> {
-        let Self { session, flow, remarks } = self;
+        let Self { session, flow, remarks, .. } = self;
         pacer.run_to(session, next.at.at, &mut |session| flow.follow(session))?;
         let Some(step) = flow.step().cloned() else { return Ok(true) };
         let deadline = session.world().now() + step.within;
@@ -299,11 +314,11 @@ fn has_setup(recording: &Recording, start_index: usize, setup: &Recording) -> bo
 
 fn replay_exactly(
     recording: &Recording,
-    start_index: usize,
-    lesson: &Arc<Lesson>,
+    (session, mut follower): Progress,
 ) -> Result<(Session, Option<Flow>), session::ReplayError> {
-    let mut follower = Follower::new(lesson.clone(), start_index);
-    let session = Session::replay_exactly(recording, Observed::StepsAndPauses, &mut |session| {
+    // A replay that has stopped before an input has not shown the follower the end of that pause.
+    follower.follow(&session);
+    let session = session.replay_rest(recording, Observed::StepsAndPauses, &mut |session| {
         session.discard_output();
         follower.follow(session);
     })?;

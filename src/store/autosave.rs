@@ -2,7 +2,7 @@
 
 use super::decision::Change;
 use super::history::{command, has_too_many_events, is_work};
-use super::record_file::{Holds, RecordFile};
+use super::record_file::{Archive, Holds, RecordFile};
 use super::report::with_trials;
 use super::slot::Slot;
 use super::{FORMAT, Files, Group, Position, Store, Summary};
@@ -141,10 +141,12 @@ pub(crate) struct Autosave {
 
 impl Autosave {
     /// Also records a lab in a file.
-    pub(crate) fn record_to(&mut self, files: Files, path: &Path) {
+    pub(crate) fn record_to(&mut self, files: Files, path: &Path, archive: Archive) {
         let path = files.absolute(path);
         let when_idle = if files.is_free(&path) { Change::Creation } else { Change::Nothing };
-        self.file = Some(RecordFile::new(files, path, when_idle));
+        let mut file = RecordFile::new(files, path, when_idle);
+        file.archive = self.store.is_none().then_some(archive);
+        self.file = Some(file);
     }
 
     /// The file of `--record`.

@@ -6,13 +6,15 @@
 //! | The same with `~`, `~2` and so on | The other attempts and labs |
 //! | `lessons/progress.toml` | The progress in the course |
 
-use super::files::{Disk, backups};
+use super::files::{Disk, Revision, backups};
 use super::{Backend, Entry, FORMAT, Group, Summary};
 use crate::i18n::{Text, t};
 use crate::lesson::Flow;
 use crate::lesson::progress::Progress;
 use crate::session::Recording;
 use std::any::Any;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -24,8 +26,10 @@ const PROGRESS: &str = "lessons/progress.toml";
 const SUMMARY_PREFIX: &str = "# Summary: ";
 
 pub(crate) struct DataFolder {
-    pub disk: Rc<dyn Disk>,
-    pub root: PathBuf,
+    disk: Rc<dyn Disk>,
+    root: PathBuf,
+    /// The entries as they were last listed. Every save lists them, and each undo adds one.
+    listed: RefCell<BTreeMap<String, (Revision, Entry)>>,
 }
 
 /// The group of an entry's name, or `None` for any other file.
@@ -52,6 +56,10 @@ fn split(content: &str) -> Option<(Summary, String)> {
 }
 
 impl DataFolder {
+    pub(crate) fn new(disk: Rc<dyn Disk>, root: PathBuf) -> Self {
+        Self { disk, root, listed: RefCell::default() }
+    }
+
     /// The progress in the course. A file that cannot be parsed is an error, so that it is never overwritten.
     pub(crate) fn progress(&self) -> Result<Progress, Text> {
         let text = self.read_text(PROGRESS).and_then(|text| Progress::parse(&text));
@@ -67,12 +75,27 @@ impl DataFolder {
         names
     }
 
+    /// Reads an entry only if its file has changed. The latest of a group can change more often than its revision shows.
+    fn read_listed(&self, name: &str) -> Option<Entry> {
+        let revision = self.disk.revision(&self.root.join(name))?;
+        if let Some((listed, entry)) = self.listed.borrow().get(name)
+            && *listed == revision
+            && name != latest_name(&entry.group)
+        {
+            return Some(entry.clone());
+        }
+        let entry = self.read(name).ok()??;
+        self.listed.borrow_mut().insert(name.to_owned(), (revision, entry.clone()));
+        Some(entry)
+    }
+
     fn read_text(&self, name: &str) -> Result<String, String> {
         let content = self.disk.read(&self.root.join(name)).map_err(|error| error.to_string())?;
         String::from_utf8(content).map_err(|error| error.to_string())
     }
 
     fn write_text(&self, name: &str, text: &str) -> Result<(), Text> {
+        self.listed.borrow_mut().remove(name);
         let written = self.disk.write(&self.root.join(name), text.as_bytes(), true);
         written.map_err(|error| t!(store_cannot_write, error = error.to_string(), file = self.location(name)))
     }
@@ -81,7 +104,7 @@ impl DataFolder {
 impl Backend for DataFolder {
     fn entries(&self, group: Option<&Group>) -> Vec<Entry> {
         let mut entries: Vec<Entry> = Vec::new();
-        for mut entry in self.names(group).iter().filter_map(|name| self.read(name).ok()?) {
+        for mut entry in self.names(group).iter().filter_map(|name| self.read_listed(name)) {
             // Without a summary the time is that of the file, which copying changes.
             if entry.summary.format == 0
                 && let Some(latest) = entries.iter().find(|other| other.name == latest_name(&entry.group))

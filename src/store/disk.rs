@@ -1,7 +1,7 @@
 //! The real file system and clock.
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "saves are ordered by the real clock")]
 
-use super::Disk;
+use super::files::{Disk, Revision};
 use crate::session::path::{Access, is_stream, write_atomically};
 use crate::session::{MAX_RECORDING_BYTES, RecordingError};
 use std::any::Any;
@@ -52,6 +52,11 @@ impl Disk for RealDisk {
 
     fn modified(&self, path: &Path) -> u64 {
         path.metadata().and_then(|file| file.modified()).map_or(0, milliseconds)
+    }
+
+    fn revision(&self, path: &Path) -> Option<Revision> {
+        let file = path.metadata().ok()?;
+        Some((file.len(), file.modified().ok()?.duration_since(UNIX_EPOCH).ok()?.as_nanos()))
     }
 
     fn now(&self) -> u64 {

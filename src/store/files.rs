@@ -23,11 +23,16 @@ pub(crate) trait Disk {
     fn list(&self, folder: &Path) -> Vec<String>;
     /// When a file was last written, in milliseconds since the Unix epoch.
     fn modified(&self, path: &Path) -> u64;
+    /// A value that changes whenever a file is written. `None` if there is no such file.
+    fn revision(&self, path: &Path) -> Option<Revision>;
     fn now(&self) -> u64;
     fn working_folder(&self) -> PathBuf;
     /// Locks a file until the result is dropped.
     fn lock(&self, path: &Path) -> Option<Box<dyn Any>>;
 }
+
+/// The length of a file, and the time of its last write as exactly as it is known.
+pub(crate) type Revision = (u64, u128);
 
 /// Grades the text of a recording as `swarmlab grade` would. `None` if it is refused or cannot be graded.
 pub(crate) type Grade = Rc<dyn Fn(&str) -> Option<Score>>;

@@ -17,7 +17,6 @@ pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
     if has_too_many_events(new) && !has_too_many_events(old) && Claim::of(old).is_some() {
         return false;
     }
-    let is_exit = |entry: &Entry| matches!(&entry.input, Input::Typed { text, .. } if text.trim() == "exit");
     let mut old_inputs: Vec<&Entry> = without_resizes(old).collect();
     let old_end = old_inputs.pop_if(|last| is_exit(last)).map_or(old.end, |exit| exit.at);
     let mut new_inputs = without_resizes(new);
@@ -25,6 +24,27 @@ pub(super) fn continues(new: &Recording, old: &Recording) -> bool {
         && new_inputs.next().map_or(new.end, |next| next.at).at >= old_end.at
         && new.sides().covers(old.sides())
         && (Arc::ptr_eq(&new.start, &old.start) || setup(new) == setup(old))
+}
+
+fn is_exit(entry: &Entry) -> bool {
+    matches!(&entry.input, Input::Typed { text, .. } if text.trim() == "exit")
+}
+
+/// The last input of a recording that any other must have in order to [continue](continues) it.
+pub(super) struct LastInput {
+    index: usize,
+    entry: Entry,
+}
+
+impl LastInput {
+    pub fn of(recording: &Recording) -> Option<Self> {
+        let (index, entry) = without_resizes(recording).enumerate().filter(|(_, entry)| !is_exit(entry)).last()?;
+        Some(Self { index, entry: entry.clone() })
+    }
+
+    pub fn is_in(&self, recording: &Recording) -> bool {
+        without_resizes(recording).nth(self.index).is_some_and(|entry| entry.covers(&self.entry))
+    }
 }
 
 /// Whether `new` has changed something since `old`, or has taken a change back. Queries do not count.

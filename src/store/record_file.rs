@@ -26,6 +26,9 @@ pub(super) enum Holds {
     Other,
 }
 
+/// Opens the data folder, which a script that undoes nothing must not create.
+pub(crate) type Archive = fn() -> Store;
+
 pub(super) struct RecordFile {
     pub files: Files,
     pub path: PathBuf,
@@ -38,7 +41,13 @@ pub(super) struct RecordFile {
     pub was_occupied: bool,
     /// What this window last wrote, or for an attempt last found, in the file.
     last: Option<Version>,
+    /// The last version that displaced another, with the grader's score.
+    graded: Option<Version>,
     pub backups: Vec<PathBuf>,
+    /// Where a lab that is not saved in the data folder keeps the timelines that it has left.
+    pub archive: Option<Archive>,
+    /// Some timeline has been kept there.
+    pub has_archived: bool,
     /// Names the confidential-looking files in what this window last wrote.
     pub warning: Option<Text>,
     scanner: Scanner,
@@ -61,7 +70,10 @@ impl RecordFile {
             own_path: None,
             holds: Holds::Nothing,
             last: None,
+            graded: None,
             backups: Vec::new(),
+            archive: None,
+            has_archived: false,
             warning: None,
             scanner: Scanner::default(),
         }
@@ -105,7 +117,7 @@ impl RecordFile {
         };
         // Only the grader's own verdict may displace a result.
         if facts.in_file.is_some() && facts.decide() == FileAction::Replace {
-            facts.present = (self.files.grade)(&present.text);
+            facts.present = self.grade(present);
         }
         let floor = facts.score_to_beat();
         let stored = store.and_then(|it| it.better_version(&present.recording, related, Some(&self.path), floor));
@@ -124,7 +136,10 @@ impl RecordFile {
                 self.keep_if_more_unaided(version, kept)?;
             }
         }
-        if matches!(action, FileAction::Replace | FileAction::Restore) && !self.has_copy(&found, present, store) {
+        if matches!(action, FileAction::Replace | FileAction::Restore)
+            && !self.has_copy(&found, present, store)
+            && !self.archive_own_timeline(&found)
+        {
             let backup = back_up(&*self.files.disk, &self.path).map_err(write_failed)?;
             self.backups.retain(|earlier| *earlier != backup);
             self.backups.push(backup);
@@ -148,6 +163,27 @@ impl RecordFile {
             Some(_) => Holds::Present,
         };
         Ok(())
+    }
+
+    /// The grader's score. It is a replay, which is spared if the present only continues a version with the same score.
+    fn grade(&mut self, present: &Version) -> Option<Score> {
+        if let Some(graded) = &self.graded
+            && graded.score == present.score
+            && continues(&present.recording, &graded.recording)
+        {
+            return graded.score;
+        }
+        let score = (self.files.grade)(&present.text);
+        self.graded = Some(Version { score, ..present.clone() });
+        score
+    }
+
+    /// Stores the file's content as a saved lab, if this window has written it. Returns whether it did.
+    fn archive_own_timeline(&mut self, found: &Found) -> bool {
+        let (Some(open), Some(old), Some(last)) = (self.archive, &found.version, &self.last) else { return false };
+        let is_stored = last.text == old.text && open().keep_lab(old).is_ok();
+        self.has_archived |= is_stored;
+        is_stored
     }
 
     /// The second file to hand in, for a version with fewer points but more unaided challenges.
@@ -211,7 +247,13 @@ impl RecordFile {
         let content = classify(&text, old.as_ref(), present, is_own_file);
         let version = match (content, old) {
             (Content::Earlier | Content::Version, Some(recording)) => {
-                let score = if present.is_attempt() { (self.files.grade)(&text) } else { None };
+                // The replay that has resumed an attempt confirms the score that was stored with it.
+                let is_confirmed = |entry: &Entry| entry.text == *text && entry.summary.score == present.score;
+                let score = match content {
+                    _ if !present.is_attempt() => None,
+                    Content::Earlier if related.iter().any(is_confirmed) => present.score,
+                    _ => (self.files.grade)(&text),
+                };
                 Some(Version::stored(recording, &text, score))
             }
             _ => None,

@@ -185,6 +185,7 @@ impl Autosave {
             }
         }
         if let Some(file) = &self.file {
+            remarks.extend(file.has_archived.then(|| t!(store_lab_kept)));
             for path in &file.backups {
                 let backup = file.files.shown(path);
                 let warning = file.files.recording(path).and_then(|recording| recording.warning(&backup));

@@ -2,12 +2,12 @@
 
 use super::autosave::Version;
 use super::decision::{Change, EntryAction, Occupant};
-use super::history::{continues, is_same_exercise};
+use super::history::{LastInput, continues, is_same_exercise};
 use super::{Backend, Entry, Group, Notice, Summary};
+use crate::engine::Fingerprint;
 use crate::i18n::Text;
 use crate::lesson::grade::Length;
-use crate::scenario::sweep::digest;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// How this window stands to the entries of its group.
@@ -25,9 +25,9 @@ pub(super) struct Slot {
     pub group: Group,
     pub name: String,
     /// The digests of what this window has opened or written. Anything else is the work of another window.
-    own: BTreeSet<String>,
+    own: BTreeMap<u64, Option<LastInput>>,
     /// The digest of what the group's latest name held when this window opened. The first save moves that aside.
-    previous: Option<String>,
+    previous: Option<u64>,
     standing: Standing,
     /// The newest time stamp that this window has seen. Its own stay above it, even if the clock is set back.
     stamp: u64,
@@ -42,9 +42,9 @@ impl Slot {
         let previous = latest.as_ref().and_then(|name| backend.read(name).ok()?);
         let name = latest.or_else(|| Some(origin?.name.clone())).unwrap_or_else(|| backend.free_name(&group));
         Self {
-            own: origin.map(|entry| digest(&[&entry.text])).into_iter().collect(),
+            own: origin.map(|entry| (digest(&entry.text), None)).into_iter().collect(),
             stamp: previous.iter().chain(origin).map(|entry| entry.summary.saved_at).max().unwrap_or(0),
-            previous: previous.map(|entry| digest(&[&entry.text])),
+            previous: previous.map(|entry| digest(&entry.text)),
             standing: Standing::Unwritten,
             kept: Vec::new(),
             backend,
@@ -84,7 +84,7 @@ impl Slot {
             }
             (EntryAction::CopyAside, Some(old)) => {
                 let name = self.copy(old)?;
-                if (self.own.contains(&digest(&[&old.text])) || is_related()) && !self.kept.contains(&name) {
+                if (self.own.contains_key(&digest(&old.text)) || is_related()) && !self.kept.contains(&name) {
                     self.kept.push(name);
                 }
                 self.standing = Standing::Unwritten;
@@ -108,8 +108,8 @@ impl Slot {
         if self.is_continued(old, version) {
             return Occupant::Earlier;
         }
-        let old_digest = digest(&[&old.text]);
-        if self.own.contains(&old_digest) || self.previous == Some(old_digest) || old.intact_recording().is_none() {
+        let old_digest = digest(&old.text);
+        if self.own.contains_key(&old_digest) || self.previous == Some(old_digest) || old.intact_recording().is_none() {
             return Occupant::Known;
         }
         let entries = self.backend.entries(Some(&self.group));
@@ -150,7 +150,7 @@ impl Slot {
             summary: Summary { saved_at: self.stamp, bytes: Some(version.text.len()), ..summary.clone() },
             text: version.text.to_string(),
         })?;
-        self.own.insert(digest(&[&version.text]));
+        self.own.insert(digest(&version.text), LastInput::of(&version.recording));
         self.previous = None;
         let before = std::mem::replace(&mut self.standing, Standing::Written(version.clone()));
         if !matches!(before, Standing::Written(_)) {
@@ -162,8 +162,10 @@ impl Slot {
     /// Removes this window's other entries that `version` continues, as after a return to a branch.
     fn remove_earlier_states(&mut self, version: &Version) {
         for entry in self.backend.entries(Some(&self.group)) {
+            // There is an entry for each undo, and parsing them all would make the next one slower still.
             if entry.name != self.name
-                && self.own.contains(&digest(&[&entry.text]))
+                && let Some(last_input) = self.own.get(&digest(&entry.text))
+                && last_input.as_ref().is_none_or(|input| input.is_in(&version.recording))
                 && self.is_continued(&entry, version)
             {
                 self.backend.remove(&entry.name);
@@ -171,4 +173,10 @@ impl Slot {
             }
         }
     }
+}
+
+fn digest(text: &str) -> u64 {
+    let mut digest = Fingerprint::new();
+    digest.fold_hash(text);
+    digest.as_u64()
 }

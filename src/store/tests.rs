@@ -2,6 +2,7 @@
 
 mod model;
 
+use super::files::Disk;
 use super::history::continues;
 use super::*;
 use crate::engine::Duration;
@@ -105,6 +106,13 @@ impl Disk for MemoryDisk {
         inside.map(|path| path.file_name().unwrap().display().to_string()).collect()
     }
 
+    fn revision(&self, path: &Path) -> Option<files::Revision> {
+        let files = self.files.borrow();
+        let mut digest = crate::engine::Fingerprint::new();
+        digest.fold_hash(files.get(path)?);
+        Some((0, digest.as_u64().into()))
+    }
+
     fn modified(&self, _: &Path) -> u64 {
         0
     }
@@ -171,7 +179,7 @@ fn seed(lesson: &str) -> u64 {
 fn store_on(disk: &Rc<MemoryDisk>, school: &Rc<School>) -> Store {
     let school = school.clone();
     let files = Files { disk: disk.clone(), grade: Rc::new(move |text| school.grade(text)) };
-    Store::new(Ok(Rc::new(DataFolder { disk: disk.clone(), root: "/data".into() })), Some(files))
+    Store::new(Ok(Rc::new(DataFolder::new(disk.clone(), "/data".into()))), Some(files))
 }
 
 fn sandbox(hosts: u16, lines: &[&str]) -> Session {
