@@ -494,9 +494,13 @@ fn parse_time(text: &str) -> Result<Duration, String> {
     Duration::parse(text).map_err(|_| "expected a time, such as 45s or 2m10s".to_owned())
 }
 
+/// Maximum value of `--jobs`.
+pub const MAX_JOBS: u16 = 1024;
+
 /// Parses the number of parallel jobs.
 fn parse_jobs(text: &str) -> Result<NonZeroU16, String> {
-    text.parse().map_err(|_| format!("expected a whole number from 1 to {}", u16::MAX))
+    let jobs = text.parse().ok().filter(|jobs: &NonZeroU16| jobs.get() <= MAX_JOBS);
+    jobs.ok_or_else(|| format!("expected a whole number from 1 to {MAX_JOBS}"))
 }
 
 /// Arguments of `shell`.

@@ -141,6 +141,8 @@ fn limits() -> String {
         ("Faults injected by [chaos]", scenario::MAX_FAULTS.to_string()),
         ("Image definitions per scenario", scenario::MAX_IMAGES.to_string()),
         ("Seeds per sweep", scenario::MAX_SEEDS.to_string()),
+        ("Size of the shards of one `merge` (bytes)", super::merge::MAX_MERGED_BYTES.to_string()),
+        ("Parallel simulations (--jobs)", crate::args::MAX_JOBS.to_string()),
         ("Links in one `link` command", observe::faults::MAX_LINKS.to_string()),
         ("Keys of compare --vary", scenario::MAX_GRID_KEYS.to_string()),
         ("Combinations of their values", scenario::MAX_GRID_POINTS.to_string()),

@@ -11,7 +11,8 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-const MAX_SHARD_BYTES: u64 = 512 << 20;
+/// Maximum size of all the files together, because their results are in memory at once.
+pub const MAX_MERGED_BYTES: u64 = 512 << 20;
 pub const TOO_OLD_FOR_STRICT: &str =
     "--strict: these shards are from a version that did not record warnings; run them again, or omit --strict";
 
@@ -79,9 +80,18 @@ fn find_plan(summary: &Summary) -> Option<Scenario> {
 /// Reads and checks the files, and groups their parts by scenario.
 fn read_parts(files: &[PathBuf]) -> Result<Vec<Vec<Part>>, String> {
     let mut scenarios: Vec<Vec<Part>> = Vec::new();
+    let size: u64 = files.iter().filter_map(|path| Some(path.metadata().ok()?.len())).sum();
+    if size > MAX_MERGED_BYTES {
+        return Err(format!(
+            "the shards have {size} bytes together; the limit is {MAX_MERGED_BYTES}, so sweep fewer seeds"
+        ));
+    }
+    // A pipe has no size until it is read.
+    let mut remaining = MAX_MERGED_BYTES;
     for path in files {
         let file = path.display().to_string();
-        let text = read_text(path, MAX_SHARD_BYTES).map_err(|problem| format!("{file}: {problem}"))?;
+        let text = read_text(path, remaining).map_err(|problem| format!("{file}: {problem}"))?;
+        remaining = remaining.saturating_sub(text.len() as u64);
         let reports = match serde_json::from_str(&text) {
             Ok(Value::Array(several)) if !several.is_empty() => several,
             Ok(single) => vec![single],

@@ -19,6 +19,8 @@ use std::sync::{Arc, Once, mpsc};
 pub const INTERRUPTED: u8 = 130;
 /// Stack size of a worker, equal to the main thread's.
 const STACK_BYTES: usize = 8 << 20;
+/// More threads finish no sooner, and each holds a simulation in memory.
+const MAX_THREADS_PER_CORE: usize = 4;
 
 /// How the progress bar counts a result, or that no more results are wanted.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -42,9 +44,9 @@ impl Workers {
         // If registration fails, Ctrl-C keeps its default effect.
         let _ = flag::register_conditional_shutdown(SIGINT, i32::from(INTERRUPTED), Arc::clone(&interrupted));
         let _ = flag::register(SIGINT, Arc::clone(&interrupted));
-        let cores = || std::thread::available_parallelism().map_or(1, usize::from);
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
         Self {
-            threads: jobs.map_or_else(cores, |jobs| usize::from(jobs.get())),
+            threads: jobs.map_or(cores, |jobs| usize::from(jobs.get()).min(MAX_THREADS_PER_CORE * cores)),
             quiet,
             counts_runs: false,
             interrupted,

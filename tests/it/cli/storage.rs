@@ -183,3 +183,32 @@ fn a_failed_save_in_the_past_fails_too() {
     assert_eq!(sandbox.run("shell", "wait 10s\nseek 5s\nsave no/such/x\n").status, Some(1));
     assert_eq!(sandbox.run("shell", "wait 10s\nseek 5s\nsave x.rec\n").status, Some(0));
 }
+
+#[test]
+fn an_undo_in_a_script_keeps_the_earlier_timeline_in_the_data_folder() {
+    let sandbox = Sandbox::empty("undo-in-script");
+    sandbox.ok("shell --record lab.rec", "echo first > a\nundo\necho second > a\nundo\necho third > a\n");
+    assert!(sandbox.read("lab.rec").contains("third") && !sandbox.0.join("lab.rec~").exists());
+    let listed = sandbox.ok("play --list", "");
+    assert!(listed.contains("echo first") && listed.contains("echo second"), "{listed}");
+}
+
+#[test]
+fn an_undo_keeps_the_earlier_timeline_beside_the_file_if_the_data_folder_is_unusable() {
+    let sandbox = Sandbox::empty("undo-without-data-folder");
+    sandbox.write("data", "a file");
+    sandbox.ok("shell --record lab.rec", "echo first > a\nundo\necho second > a\n");
+    assert!(sandbox.read("lab.rec").contains("second") && sandbox.read("lab.rec~").contains("first"));
+}
+
+#[test]
+fn too_many_jobs_and_too_large_shards_are_refused() {
+    let sandbox = Sandbox::empty("limits-of-sweeps");
+    let jobs = sandbox.run("sweep kill-node --seeds 1..2 --jobs 2000", "");
+    assert!(jobs.status == Some(2) && jobs.stderr.contains("1024"), "{}", jobs.stderr);
+    for name in ["1.json", "2.json"] {
+        std::fs::File::create(sandbox.0.join(name)).unwrap().set_len(300 << 20).unwrap();
+    }
+    let merged = sandbox.run("merge 1.json 2.json", "");
+    assert!(merged.status == Some(2) && merged.stderr.contains(&(512 << 20).to_string()), "{}", merged.stderr);
+}
