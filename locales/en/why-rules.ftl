@@ -198,6 +198,7 @@ cause_pending_start_first = With --{ $kind }-order start-first, the old { $task 
 cause_held_port = host-mode port
 cause_held_slot = place under the limit of replicas per node
 cause_held_resources = reserved resources
+cause_pending_unexamined = { $task } is Pending, and the scheduler reports: { $error }
 cause_pending_outdated = { $task } stays Pending although a node is eligible now: the scheduler does not retry a task that is older than the service's last update.
 cause_pending_contradiction = No node satisfies all constraints of { $service } together: { $constraints }. Constraints are combined with AND, not OR.
 cause_pending_not_engine_label = No node satisfies the constraint { $constraint } of { $service }. The label is a node label, so the key must start with node.labels.

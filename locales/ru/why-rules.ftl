@@ -198,6 +198,7 @@ cause_pending_start_first = При --{ $kind }-order start-first старая з
 cause_held_port = порт в режиме host
 cause_held_slot = место в лимите реплик на узел
 cause_held_resources = зарезервированные ресурсы
+cause_pending_unexamined = { $task } в состоянии Pending, и планировщик сообщает: { $error }
 cause_pending_outdated = { $task } остаётся в Pending, хотя подходящий узел уже есть: планировщик не повторяет попытки для задач, созданных до последнего обновления сервиса.
 cause_pending_contradiction = Ни один узел не удовлетворяет всем ограничениям { $service } сразу: { $constraints }. Ограничения объединяются через И, а не ИЛИ.
 cause_pending_not_engine_label = Ни один узел не удовлетворяет ограничению { $constraint } сервиса { $service }. Это метка узла, и ключ должен начинаться с node.labels.

@@ -29,7 +29,7 @@ fn try_sweep(args: &SweepArgs) -> Option<u8> {
     for plan in &plans {
         let mut summary = run_seeds(plan, args, &workers, &mut journal).map_err(|problem| errln!("{problem}")).ok()?;
         // If explaining a failure panics, report the results without the explanation.
-        let _ = catch_panic(|| summary.explain(plan));
+        let _ = catch_panic(|| summary.explain(plan, None));
         if let Some(folder) = &args.test.out {
             let (all_seeds, shard_seeds) = (args.seeds.first..=args.seeds.last, args.seeds.of_shard(args.shard));
             // The other shards of this sweep may write to the same folder.

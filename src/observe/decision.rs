@@ -197,7 +197,7 @@ fn scheduler(world: &World) -> Option<(Scheduler, &State)> {
 pub(crate) fn of_global_service(world: &World, service: &str) -> Option<Table> {
     let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
-    let service = state.services.values().find(|other| **other.name() == *service)?;
+    let service = state.service_named(service)?;
     if !service.spec.mode.is_by_node() {
         return None;
     }

@@ -99,7 +99,8 @@ impl Containers {
         self.hosts.resize_with(view.0.hosts().len(), Vec::new);
         for id in view.0.changed_hosts(&mut self.cursor) {
             let (host, seen) = (view.0.host(id), &mut self.hosts[id.index()]);
-            for (at, (&key, current)) in host.engine.containers.iter().enumerate() {
+            for (at, current) in host.engine.containers.values().enumerate() {
+                let key = current.id;
                 while seen.get(at).is_some_and(|old| old.0 < key) {
                     sink((id, seen.remove(at).0.0), None);
                 }

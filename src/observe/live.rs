@@ -185,7 +185,7 @@ impl LiveCounts {
 pub(crate) fn hides_missing_replicas(view: WorldView<'_>, name: &str) -> bool {
     let Some((_, leader)) = view.leader() else { return false };
     let state = &leader.state;
-    let Some(service) = state.services.values().find(|known| &**known.name() == name) else { return false };
+    let Some(service) = state.service_named(name) else { return false };
     let tasks = || state.tasks_of_service(service.key);
     let running_nodes = tasks().filter(|task| task.status.state == TaskState::Running).filter_map(|task| task.node);
     let has_lost_task = running_nodes

@@ -61,7 +61,7 @@ impl<'a> WorldView<'a> {
         let state = &manager.state;
         match list {
             Root::Services => {
-                let service = state.services.values().find(|service| &**service.name() == name)?;
+                let service = state.service_named(name)?;
                 Some(ObjectRef::Service(Arc::new(vec![Self::service(service, state)]), 0))
             }
             Root::Nodes => {

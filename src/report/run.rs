@@ -27,7 +27,7 @@ impl<'a> RunReport<'a> {
     pub(crate) fn judge(plan: &'a Scenario, outcome: &'a mut Run) -> Self {
         plan.add_negative_control(outcome);
         let mut report = Self::new(plan, &plan.overrides, outcome);
-        report.summary.explain(plan);
+        report.summary.explain(plan, Some(report.outcome));
         report
     }
 

@@ -8,6 +8,7 @@ use super::text::hanging_indent;
 use super::warnings::WarningReport;
 use crate::engine::Time;
 use crate::markup::junit::Status;
+use crate::scenario::run::Run;
 use crate::scenario::sweep::{Distribution, Ending, Finding, Origin, Seeds, Trial, check_names, diagnose, digest_of};
 use crate::scenario::{Measured, Observations, Override, Scenario, SweepRule, Ties};
 use serde::{Deserialize, Serialize};
@@ -23,6 +24,7 @@ pub(super) struct Subject {
     pub(super) about: String,
     pub(super) file: String,
     pub(super) set: Vec<String>,
+    /// Empty for a single run, which is neither resumed nor merged. It takes a pass over the whole workload.
     pub(super) digest: String,
     /// `None` in shards of earlier releases.
     pub(super) origin: Option<Origin>,
@@ -114,13 +116,17 @@ pub(super) fn command(subcommand: &str, file: &str, seed: u64, set: &[String]) -
 impl Summary {
     /// A sweep without results yet. `overrides` are those that `plan` was loaded with.
     pub fn of_sweep(plan: &Scenario, overrides: &[Override], selection: SeedSelection) -> Self {
+        Self::new(plan, overrides, selection, digest_of(plan))
+    }
+
+    fn new(plan: &Scenario, overrides: &[Override], selection: SeedSelection, digest: String) -> Self {
         let mut lines = plan.lines.expectations.iter().chain(&plan.lines.outputs).copied();
         let subject = Subject {
             name: plan.name.clone(),
             about: plan.about.clone(),
             file: plan.path.clone(),
             set: overrides.iter().map(ToString::to_string).collect(),
-            digest: digest_of(plan),
+            digest,
             origin: Some(Origin::current()),
             checks: check_names(plan).into_iter().map(|name| (name, lines.next())).collect(),
             bounded: plan.expectations.iter().map(Bounded::of).collect(),
@@ -136,7 +142,7 @@ impl Summary {
     /// The summary of a single run.
     pub fn of_run(plan: &Scenario, overrides: &[Override], trial: Trial) -> Self {
         let selection = SeedSelection { seeds: Seeds { first: trial.seed, last: trial.seed }, shard: None };
-        Self { is_sweep: false, trials: vec![trial], ..Self::of_sweep(plan, overrides, selection) }
+        Self { is_sweep: false, trials: vec![trial], ..Self::new(plan, overrides, selection, String::new()) }
     }
 
     /// Adds the result of a seed.
@@ -152,12 +158,13 @@ impl Summary {
     }
 
     /// Adds the faults and the diagnosis to the first failure and the first inconclusive result of each check. This
-    /// runs those seeds of `plan` again.
-    pub fn explain(&mut self, plan: &Scenario) {
+    /// runs those seeds of `plan` again, except for a failure at the end of the `finished` run.
+    pub fn explain(&mut self, plan: &Scenario, finished: Option<&Run>) {
         let mut explained = BTreeSet::new();
         for trial in &mut self.trials {
             let first = trial.findings.iter_mut().filter(|finding| explained.insert((finding.check, finding.failed)));
-            diagnose(plan, trial.seed, first.collect());
+            let session = finished.filter(|run| run.seed == trial.seed).map(|run| &run.session);
+            diagnose(plan, trial.seed, session, first.collect());
         }
     }
 
@@ -192,7 +199,8 @@ impl Summary {
 
     /// Whether these results came from `plan`.
     pub fn describes(&self, plan: &Scenario) -> bool {
-        self.subject.digest == digest_of(plan)
+        // Only a sweep's results can be older than the file.
+        if self.is_sweep { self.subject.digest == digest_of(plan) } else { self.subject.file == plan.path }
     }
 
     /// The seeds that failed, lowest first.

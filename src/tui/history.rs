@@ -99,6 +99,8 @@ pub struct EventHistory {
     containers: BTreeSet<(HostId, Arc<str>)>,
     /// The colour of each service: the one that the fewest other services had when it appeared.
     pub(super) service_numbers: BTreeMap<Arc<str>, usize>,
+    /// How many of the services in `replicas` have each colour.
+    colour_uses: [usize; SERVICE_COLOURS],
 }
 
 /// The value of a time series at `time`.
@@ -235,9 +237,7 @@ impl EventHistory {
         match &record.what {
             TraceEvent::Service { name, .. } | TraceEvent::Task { service: name, .. } => {
                 if !self.service_numbers.contains_key(name) {
-                    let live = || self.replicas.keys().filter_map(|service| self.service_numbers.get(service));
-                    let uses = |colour: &usize| live().filter(|used| *used == colour).count();
-                    let least_used = (0..SERVICE_COLOURS).min_by_key(uses).unwrap_or(0);
+                    let least_used = (0..SERVICE_COLOURS).min_by_key(|colour| self.colour_uses[*colour]).unwrap_or(0);
                     self.service_numbers.insert(name.clone(), least_used);
                 }
             }
@@ -264,9 +264,17 @@ impl EventHistory {
         match &record.what {
             TraceEvent::Service { name, mode, .. } => {
                 after[1] = if let Mode::Replicated { replicas } = mode { *replicas } else { 0 };
-                before[1] = self.replicas.insert(name.clone(), after[1]).unwrap_or(0);
+                match self.replicas.insert(name.clone(), after[1]) {
+                    Some(replicas) => before[1] = replicas,
+                    None => self.colour_uses[self.service_numbers[name]] += 1,
+                }
             }
-            TraceEvent::ServiceRemoved { name } => before[1] = self.replicas.remove(name).unwrap_or(0),
+            TraceEvent::ServiceRemoved { name } => {
+                if let Some(replicas) = self.replicas.remove(name) {
+                    before[1] = replicas;
+                    self.colour_uses[self.service_numbers[name]] -= 1;
+                }
+            }
             TraceEvent::Task { task, by_node, state, desired, .. } => {
                 // Tasks of a replicated service are counted through its replica count instead.
                 let job = *desired == TaskState::Complete && !state.is_terminal();

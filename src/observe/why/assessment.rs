@@ -33,6 +33,10 @@ pub(crate) use verdict::{Tone, Verdict};
 /// Maximum number of services whose failed probe is explained. Each takes a copy of the world.
 const MAX_PROBED: usize = 4;
 
+/// Maximum number of pending tasks that are checked against every node. The others only quote the scheduler, until the
+/// user asks about their service.
+const MAX_PLACEMENTS: usize = 100;
+
 /// What a finding is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Topic {
@@ -274,6 +278,11 @@ impl Assessment {
     pub(super) fn of_service(&self, cx: &Context<'_>, name: &str) -> Vec<Finding> {
         let own = self.entries.iter().chain(&self.earlier).filter(|entry| entry.is_about_service(name));
         let mut findings: Vec<Finding> = own.map(|entry| entry.finding.clone()).collect();
+        if let Some(service) = cx.service(name)
+            && (is_finished_job(cx, service) || findings.iter().any(|own| own.is("cause_pending_unexamined")))
+        {
+            findings = service_findings(cx, service);
+        }
         for entry in self.entries.iter().filter(|entry| entry.topic == Topic::Request) {
             if findings.iter().any(|own| own.cause == entry.finding.cause) {
                 findings.push(entry.finding.clone());
@@ -478,12 +487,15 @@ fn entries(cx: &Context<'_>) -> Vec<Entry> {
     for (host, finding) in of_hosts {
         add(&host.name, Topic::Node, vec![finding]);
     }
-    for service in cx.services() {
+    let placements_left = cx.placements_left.replace(MAX_PLACEMENTS);
+    // A trace leaves thousands of finished jobs behind, and none of them can harm anything.
+    for service in cx.services().filter(|service| !is_finished_job(cx, service)) {
         let findings = service_findings(cx, service);
         let (refusals, findings): (Vec<_>, _) = findings.into_iter().partition(|each| each.typed_at.is_some());
         add(service.name(), Topic::Service(Replicas::of(cx, service)), findings);
         add(service.name(), Topic::Command, refusals);
     }
+    cx.placements_left.set(placements_left);
     add("", Topic::Node, replicas::removed_service(cx).into_iter().collect());
     add("request", Topic::Request, request::current_failure(cx, &|_| true).into_iter().collect());
     add("last", Topic::Command, command::unresolved(cx).into_iter().collect());
@@ -492,6 +504,10 @@ fn entries(cx: &Context<'_>) -> Vec<Entry> {
         add("", Topic::Node, network::gossip_lags(cx, network).into_iter().collect());
     }
     all
+}
+
+fn is_finished_job(cx: &Context<'_>, service: &Service) -> bool {
+    cx.state.is_some_and(|state| status::has_completed(state, service))
 }
 
 /// The findings of a service. If it does not have its desired tasks, at least one of them says so.

@@ -28,11 +28,12 @@ const SYMPTOMS: [&str; 3] = ["cause_converging", "cause_last_hop", "cause_task_n
 const NO_CAUSE: [&str; 2] = ["cause_last_change", "cause_nothing_found"];
 
 /// Fills in [`Finding::faults`], [`Finding::why`] and [`Finding::cause`] for the expectations and output checks that did not pass in
-/// the run with this seed.
-pub(crate) fn diagnose(plan: &Scenario, seed: u64, mut findings: Vec<&mut Finding>) {
+/// the run with this seed. `finished` is that run's final session, if the caller still has it.
+pub(crate) fn diagnose(plan: &Scenario, seed: u64, finished: Option<&Session>, mut findings: Vec<&mut Finding>) {
     findings.retain(|finding| finding.check < plan.expectations.len() + plan.outputs.len());
     findings.sort_by_key(|finding| finding.inspect_at);
     let mut replay = Replay::new(plan, RunOptions { seed: Some(seed), ..RunOptions::default() });
+    replay.finished = finished.filter(|session| session.world().env.trace.is_on());
     for finding in findings {
         let Some(at) = finding.inspect_at else { continue };
         finding.faults = faults::listing(replay.seek(at), at);
@@ -110,14 +111,19 @@ pub(crate) struct Replay<'a> {
     options: RunOptions,
     execution: Option<Execution<'a>>,
     now: Time,
+    /// The end of the same run, with its trace. A check that fails there needs no replay.
+    finished: Option<&'a Session>,
 }
 
 impl<'a> Replay<'a> {
     pub(crate) fn new(plan: &'a Scenario, options: RunOptions) -> Self {
-        Self { plan, options: RunOptions { trace: true, ..options }, execution: None, now: Time::ZERO }
+        Self { plan, options: RunOptions { trace: true, ..options }, execution: None, now: Time::ZERO, finished: None }
     }
 
     fn seek(&mut self, at: Time) -> &Session {
+        if let Some(finished) = self.finished.filter(|session| session.world().now() == at) {
+            return finished;
+        }
         if std::mem::replace(&mut self.now, at) > at {
             self.execution = None;
         }

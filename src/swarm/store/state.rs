@@ -121,6 +121,11 @@ impl State {
         self.service_index.names.called(text).filter_map(|key| self.services.get(key))
     }
 
+    /// The service with exactly this name.
+    pub(crate) fn service_named(&self, name: &str) -> Option<&Arc<Service>> {
+        self.services_called(name).find(|service| **service.name() == *name)
+    }
+
     /// The services that request or hold a published port, oldest first.
     pub(crate) fn services_publishing(&self, port: u16) -> impl Iterator<Item = &Arc<Service>> {
         self.service_index.ports.get(port.into()).filter_map(|key| self.services.get(key))

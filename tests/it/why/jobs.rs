@@ -89,3 +89,43 @@ fn global_job_does_not_retry_a_lost_node() {
         ],
     );
 }
+
+#[test]
+fn a_finished_job_is_examined_only_on_request() {
+    let mut lab = WhyHarness::swarm(0, 1, 1);
+    lab.run("docker service create -d --name once --mode replicated-job alpine true; wait 10s");
+    lab.run(
+        "docker service update --network-add nowhere once; docker service ls; docker node update --label-add a=b w1",
+    );
+    assert!(!lab.run("why").contains("nowhere"));
+    assert!(lab.run("why once").contains("nowhere"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_job_of_a_long_queue_is_counted_and_can_be_explained() {
+    let mut lab = WhyHarness::swarm(0, 1, 1);
+    let create = "docker service create -d --name j$i --mode replicated-job --reserve-cpu 64 alpine true";
+    lab.run(&format!("for i in $(seq 120); do {create}; done; wait 5s"));
+    let kinds = |name: &str| {
+        let answer = lab.session.diagnose(name).unwrap();
+        Vec::from_iter(answer.facts().iter().map(|fact| fact.kind))
+    };
+    assert_eq!(kinds("j120"), kinds("j1"));
+    let overview = lab.run("why");
+    let shown = overview.matches("is Pending").count();
+    assert!(overview.contains(&format!("{} more", 120 - shown)), "{overview}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_stack_whose_output_outgrows_the_log_has_no_dropped_service() {
+    let mut lab = WhyHarness::swarm(0, 1, 1);
+    let service = "echo \"  a-rather-long-name-for-a-service-number-$i: { image: nginx, deploy: { replicas: 0 } }\"";
+    lab.run(&format!("(echo services:; for i in $(seq 150); do {service}; done) > stack.yml"));
+    lab.run("docker stack deploy -d -c stack.yml shop; docker stack deploy -d -c stack.yml shop");
+    for number in [1, 99] {
+        let answer = lab.run(&format!("why shop_a-rather-long-name-for-a-service-number-{number}"));
+        assert!(answer.contains("0 replicas") && !answer.contains("--prune"), "{answer}");
+    }
+}

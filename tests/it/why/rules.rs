@@ -363,6 +363,8 @@ fn every_cause_and_warning_has_a_case() {
     tested.extend(settings.keys().map(String::as_str));
     // These have no command: one is an error, and the other stands for a request that has not ended.
     tested.extend(["never_created", "answer_no_response_yet"]);
+    // Its command is `why`, and an answer about its service replaces it. `jobs.rs` has a queue that is long enough.
+    tested.insert("pending_unexamined");
     let modules = ["base", "rules", "assessment", "trials", "answer"];
     let source = modules.map(|module| module_source(format!("src/observe/why/{module}"))).concat();
     let message = compiled(r"Finding::\w+\(\s*t!\(\s*(?:cause_|why_)?(\w+)|t!\(\s*(?:cause|caution)_(\w+)");

@@ -102,7 +102,7 @@ pub(super) fn answers(cx: &Context<'_>, events: Events<'_>) -> Vec<(String, Expl
         findings.retain(|finding| !causes.contains(&finding.cause));
         causes.extend(findings.iter().map(|finding| finding.cause.clone()));
         let findings = Vec::from_iter(findings.into_iter().map(|finding| with_callee(cx, finding)));
-        let chain = events(&name).ok();
+        let chain = if name.is_empty() { None } else { events(&name).ok() };
         let answer = Answer { cx, assessment, subject: &name, events: chain.as_ref() };
         let explanation = match (subject, &chain) {
             (Subject::Swarm | Subject::Latency(_), _) if answers.is_empty() && assessment.level > Level::Changing => {

@@ -1,7 +1,6 @@
 //! The status of each service for the verdict: what [its clients get](crate::observe::serving), and what its tasks do.
 
 use crate::net::{HostId, Quality};
-use crate::observe::needs;
 use crate::observe::serving::{self, Containers, DoubtfulReply, Misdirection, Replies, RouteResult, Survey};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::rules::requests::timeout;
@@ -78,7 +77,8 @@ pub(super) fn completed_jobs<'a>(cx: &Context<'a>) -> Vec<&'a Arc<str>> {
     state.services.values().filter(|job| has_completed(state, job)).map(|job| job.name()).collect()
 }
 
-fn has_completed(state: &State, job: &Service) -> bool {
+/// Whether a service is a job whose current iteration has completed.
+pub(super) fn has_completed(state: &State, job: &Service) -> bool {
     let Some(status) = job.job_status else { return false };
     let mut completed = 0;
     // The newest tasks are the likeliest to be unfinished.
@@ -168,7 +168,7 @@ fn is_ready(cx: &Context<'_>, container: &Container) -> bool {
 /// Whether a service has completed and is not restarted, or is scaled to zero while no other is set up to use it.
 fn is_idle(cx: &Context<'_>, state: &State, service: &Service) -> bool {
     if service.spec.mode == (Mode::Replicated { replicas: 0 }) {
-        return !needs::has_client(cx.world, state, service);
+        return !cx.has_client(service);
     }
     let tasks = || state.tasks_of_service(service.key);
     let has_completed = tasks().max_by_key(|task| task.key).is_some_and(|it| failure::has_succeeded(cx, it));

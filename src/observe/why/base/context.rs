@@ -9,6 +9,7 @@ use crate::docker::Awaited;
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::observe::faults::{self, ActiveFault, PoorLinks};
+use crate::observe::needs::{self, Directory, Need};
 use crate::observe::release::{Progress, Release, Rollout};
 use crate::observe::serving;
 use crate::shell::quote;
@@ -21,7 +22,7 @@ use crate::swarm::world::event::RequestId;
 use crate::swarm::world::quorum::{Quorum, RaftMember};
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::swarms::Swarm;
-use crate::swarm::world::{DaemonState, Host, World};
+use crate::swarm::world::{DaemonState, Host, RequestTrace, World};
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -74,7 +75,12 @@ impl<'a> Command<'a> {
 
     /// Whether a word, or one side of `KEY=VALUE`, is this name.
     pub(in crate::observe::why) fn mentions(&self, name: &str) -> bool {
-        self.words.iter().skip(1).any(|word| word.split(['=', ',']).any(|part| part == name))
+        self.names().any(|part| part == name)
+    }
+
+    /// The arguments, with each side of `KEY=VALUE` on its own.
+    pub(in crate::observe::why) fn names(&self) -> impl Iterator<Item = &'a str> + use<'a> {
+        self.words.iter().skip(1).flat_map(|word| word.split(['=', ',']))
     }
 
     /// The values of a flag with these spellings.
@@ -105,8 +111,11 @@ impl<K: Ord, V: Clone> Cache<K, V> {
     }
 }
 
-/// A service's name, a slot, and the node of a global service's task.
-type SlotName = (Arc<str>, u32, Option<Arc<str>>);
+/// When the tasks of a service ended, by their slot, and by their node if the service is global.
+type Ends = BTreeMap<(u32, Option<Arc<str>>), Vec<Time>>;
+
+/// The values that a stack file gives for a service, before interpolation, each with the keys that lead to it.
+pub(in crate::observe::why) type Settings = Vec<(Vec<String>, String)>;
 
 /// One swarm, as its rules see it.
 pub(in crate::observe::why) struct Context<'a> {
@@ -130,13 +139,25 @@ pub(in crate::observe::why) struct Context<'a> {
     pub(in crate::observe::why) lab: Option<&'a dyn Sandbox>,
     pub(in crate::observe::why) contact: Cache<HostId, Option<Finding>>,
     pub(in crate::observe::why) network_findings: Cache<NetworkKey, Vec<Finding>>,
+    /// The first service that runs Traefik.
+    pub(in crate::observe::why) traefik: OnceCell<Option<ServiceKey>>,
+    /// The index of the last failed Docker command, for each word of its line and of its output.
+    pub(in crate::observe::why) last_refusals: OnceCell<BTreeMap<String, usize>>,
+    pub(in crate::observe::why) recent_requests: OnceCell<Vec<Arc<RequestTrace>>>,
+    /// The index of the command that last deployed each stack.
+    pub(in crate::observe::why) last_deploys: Cache<String, Option<usize>>,
+    /// The settings of each service in a stack file, by the file's host and path. `None` unless the file is valid.
+    pub(in crate::observe::why) stack_files: Cache<(HostId, String), Option<Arc<BTreeMap<String, Settings>>>>,
     running: Cache<ServiceKey, Vec<Endpoint>>,
     newest_nodes: BTreeMap<HostId, &'a Node>,
-    ends: OnceCell<BTreeMap<SlotName, Vec<Time>>>,
+    ends: OnceCell<BTreeMap<Arc<str>, Ends>>,
+    directory: OnceCell<Option<Directory>>,
     partition: OnceCell<Option<Partition>>,
     poor_links: OnceCell<Vec<PoorLinks>>,
     faults: OnceCell<Vec<ActiveFault>>,
     depth: Cell<u8>,
+    /// How many more pending tasks may be checked against every node.
+    pub(in crate::observe::why) placements_left: Cell<usize>,
     /// The [work](Self::work) of its probes.
     pub(in crate::observe::why) probing: Cell<u64>,
 }
@@ -190,7 +211,14 @@ impl<'a> Context<'a> {
                 .map(|node| (node.host, &**node))
                 .collect(),
             ends: OnceCell::new(),
+            directory: OnceCell::new(),
+            traefik: OnceCell::new(),
+            last_refusals: OnceCell::new(),
+            recent_requests: OnceCell::new(),
+            last_deploys: Cache::new(),
+            stack_files: Cache::new(),
             depth: Cell::new(0),
+            placements_left: Cell::new(usize::MAX),
             probing: Cell::new(0),
         }
     }
@@ -220,11 +248,11 @@ impl<'a> Context<'a> {
     /// When the earlier tasks of a task's slot ended by themselves, since its service last got a new spec.
     pub(in crate::observe::why) fn ends_of(&self, task: &Task) -> &[Time] {
         let ends = self.ends.get_or_init(|| {
-            let mut ends: BTreeMap<SlotName, Vec<Time>> = BTreeMap::new();
+            let mut ends: BTreeMap<Arc<str>, Ends> = BTreeMap::new();
             for record in self.history.records.iter().copied() {
                 match &record.what {
                     TraceEvent::Service { name, created, tasks_changed, .. } if *created || *tasks_changed => {
-                        ends.retain(|(service, ..), _| service != name);
+                        ends.remove(&**name);
                     }
                     TraceEvent::Task {
                         service,
@@ -235,17 +263,17 @@ impl<'a> Context<'a> {
                         state: TaskState::Failed | TaskState::Complete,
                         why: ChangeReason::Reported,
                         ..
-                    } => ends
-                        .entry((service.clone(), *slot, node.clone().filter(|_| *by_node)))
-                        .or_default()
-                        .push(record.at),
+                    } => {
+                        let place = (*slot, if *by_node { node.clone() } else { None });
+                        ends.entry(service.clone()).or_default().entry(place).or_default().push(record.at);
+                    }
                     _ => {}
                 }
             }
             ends
         });
         let node = self.host_of(task).filter(|_| task.slot == 0).map(|host| host.name.clone());
-        ends.get(&(task.service_name.clone(), task.slot, node)).map_or(&[], Vec::as_slice)
+        ends.get(&*task.service_name).and_then(|ends| ends.get(&(task.slot, node))).map_or(&[], Vec::as_slice)
     }
 
     /// Follows a cause into another object, unless that goes too deep.
@@ -265,7 +293,26 @@ impl<'a> Context<'a> {
     }
 
     pub(in crate::observe::why) fn service(&self, name: &str) -> Option<&'a Service> {
-        self.services().find(|service| **service.name() == *name)
+        self.state?.service_named(name).map(|service| &**service)
+    }
+
+    /// The services by their DNS names, in the leader's store or else in the one that the next leader will find.
+    pub(in crate::observe::why) fn directory(&self) -> Option<&Directory> {
+        let build = || Some(Directory::new(serving::known_state(self.world, self.swarm)?));
+        self.directory.get_or_init(build).as_ref()
+    }
+
+    /// What the variables of a service ask for.
+    pub(in crate::observe::why) fn needs<'s>(&'s self, service: &'s Service) -> Vec<Need<'s>> {
+        if needs::names_no_host(service) {
+            return Vec::new();
+        }
+        self.directory().map_or_else(Vec::new, |directory| directory.needs_of(self.world, service))
+    }
+
+    /// Whether a service that is meant to keep running is set up to use this one.
+    pub(in crate::observe::why) fn has_client(&self, service: &Service) -> bool {
+        self.directory().is_some_and(|directory| directory.has_client(self.world, service))
     }
 
     /// What became of a service's last spec. `None` without a leader.
@@ -372,7 +419,8 @@ impl<'a> Context<'a> {
 
     /// The service that a container belongs to.
     pub(in crate::observe::why) fn owner(&self, container: &Container) -> Option<&'a Service> {
-        self.services().find(|service| container.task().is_some_and(|task| task.service_id == service.id))
+        let task = container.task()?;
+        self.service(&task.service_name).filter(|service| service.id == task.service_id)
     }
 
     /// The line that runs `command` on a host, if the host is up.

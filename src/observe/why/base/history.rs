@@ -1,12 +1,16 @@
 //! The trace's records, and the searches in them that the chain of events and the rules share.
 
 use super::scheduling::UnblockingEvent;
-use crate::engine::{Record, Time};
+use crate::engine::{Duration, Record, Time};
 use crate::swarm::object::TaskKey;
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// How long a drain explains a gap in a service. No rule about a service's recent past looks further back.
+const RECENT: Duration = Duration::from_minutes(30);
 
 /// The trace's records, oldest first. Methods refer to records by index.
 pub(in crate::observe::why) struct History<'a> {
@@ -14,13 +18,23 @@ pub(in crate::observe::why) struct History<'a> {
     pub(in crate::observe::why) records: Vec<&'a Record<TraceEvent>>,
     faults: OnceCell<Vec<usize>>,
     memberships: OnceCell<Vec<usize>>,
+    recent_by_service: OnceCell<BTreeMap<Arc<str>, Vec<usize>>>,
+    recent_drain: OnceCell<Option<(usize, Arc<str>)>>,
     pub(in crate::observe::why) unblocking: Option<UnblockingEvent>,
 }
 
 impl<'a> History<'a> {
     pub(in crate::observe::why) fn of(world: &'a World) -> Self {
         let records = world.env.trace.to_vec();
-        Self { world, records, faults: OnceCell::new(), memberships: OnceCell::new(), unblocking: None }
+        Self {
+            world,
+            records,
+            faults: OnceCell::new(),
+            memberships: OnceCell::new(),
+            recent_by_service: OnceCell::new(),
+            recent_drain: OnceCell::new(),
+            unblocking: None,
+        }
     }
 
     fn indices(&self, is_wanted: impl Fn(&Record<TraceEvent>) -> bool) -> Vec<usize> {
@@ -46,6 +60,37 @@ impl<'a> History<'a> {
                 _ => false,
             })
         })
+    }
+
+    fn first_recent(&self) -> usize {
+        self.records.partition_point(|record| self.world.now() - record.at > RECENT)
+    }
+
+    /// The indices of the [recent](RECENT) records about a service or its tasks, for rules that run for every service.
+    pub(in crate::observe::why) fn recent_of_service(&self, name: &str) -> &[usize] {
+        let by_service = self.recent_by_service.get_or_init(|| {
+            let mut by_service: BTreeMap<Arc<str>, Vec<usize>> = BTreeMap::new();
+            for index in self.first_recent()..self.records.len() {
+                if let TraceEvent::Task { service, .. } | TraceEvent::Service { name: service, .. } =
+                    self.event_at(index)
+                {
+                    by_service.entry(service.clone()).or_default().push(index);
+                }
+            }
+            by_service
+        });
+        by_service.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// The index of the last [recent](RECENT) record of a drained node, and the node's name.
+    pub(in crate::observe::why) fn recent_drain(&self) -> Option<(usize, &Arc<str>)> {
+        let drain = self.recent_drain.get_or_init(|| {
+            (self.first_recent()..self.records.len()).rev().find_map(|index| match self.event_at(index) {
+                TraceEvent::Node { name, availability: Some("drain"), .. } => Some((index, name.clone())),
+                _ => None,
+            })
+        });
+        drain.as_ref().map(|(index, node)| (*index, node))
     }
 
     /// The names of all services in the trace, including removed ones.

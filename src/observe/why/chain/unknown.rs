@@ -66,9 +66,7 @@ fn no_such_slot(history: &History<'_>, name: &str) -> Option<Text> {
     let slot: u32 = slot.parse().ok()?;
     let leader = WorldView(history.world).leader();
     let mode = match leader {
-        Some((_, manager)) => {
-            manager.state.services.values().find(|other| **other.name() == *service).map(|service| service.spec.mode)
-        }
+        Some((_, manager)) => manager.state.service_named(service).map(|service| service.spec.mode),
         // Without a leader, use the last committed spec.
         None => history.last_spec_change(history.records.len(), service).and_then(|request| {
             match history.event_at(request) {

@@ -33,7 +33,7 @@ impl History<'_> {
     /// The latest record of each missing task of a service, newest first.
     pub(in crate::observe::why::chain) fn missing_task_records(&self, service: &str) -> Vec<usize> {
         let Some((_, manager)) = WorldView(self.world).leader() else { return Vec::new() };
-        let Some(service) = manager.state.services.values().find(|other| **other.name() == *service) else {
+        let Some(service) = manager.state.service_named(service) else {
             return Vec::new();
         };
         let missing_tasks = manager.state.tasks_of_service(service.key).filter(|task| replicas::is_missing(task));

@@ -113,7 +113,7 @@ pub(in crate::observe::why::chain) fn service_summary(history: &History<'_>, nam
     let world = history.world;
     let view = WorldView(world);
     let Some((_, manager)) = view.leader() else { return Explanation::default() };
-    let Some(service) = manager.state.services.values().find(|service| **service.name() == *name) else {
+    let Some(service) = manager.state.service_named(name) else {
         return Explanation::default();
     };
     let counts = controlapi::counts(service, &manager.state);
@@ -165,7 +165,7 @@ pub(in crate::observe::why::chain) fn service_summary(history: &History<'_>, nam
                 (0, true) => format!("{name}."),
                 _ => task.name.to_string(),
             };
-            if let Some(note) = describe_address_problem(world, &task.id).or_else(|| waiting_note(history, task)) {
+            if let Some(note) = describe_address_problem(world, task).or_else(|| waiting_note(history, task)) {
                 text.detail(t!(why_task_note, task = task_name, note));
             } else if &*task.state == "pending" && !task.error.is_empty() && !std::mem::replace(&mut hint_shown, true) {
                 text.detail(t!(why_pending_hint, task = task_name));

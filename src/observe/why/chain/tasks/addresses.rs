@@ -3,14 +3,15 @@
 //! Source: control-plane.md §4 (a task stays new until it has its addresses, and prepares until its node's load balancer has
 //! one).
 
+use super::pending::stored_task;
 use crate::engine::Duration;
 use crate::i18n::{Text, ToText, t};
-use crate::observe::WorldView;
 use crate::observe::why::base::explanation::{Explanation, Line};
 use crate::observe::why::base::history::History;
 use crate::observe::why::chain::subject::Subject;
 use crate::observe::words::docker_name_of;
-use crate::swarm::object::{Network, NetworkKey, TaskState};
+use crate::observe::{self, WorldView};
+use crate::swarm::object::{Network, NetworkKey, Task, TaskState};
 use crate::swarm::store::{ChangeReason, State};
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
@@ -33,11 +34,10 @@ pub(in crate::observe::why) enum AddressProblem {
     },
 }
 
-/// Why the task with this id is waiting for an address, if it is.
-pub(in crate::observe::why) fn address_problem(world: &World, id: &str) -> Option<AddressProblem> {
+/// Why a task of the leader's store is waiting for an address, if it is.
+pub(in crate::observe::why) fn address_problem(world: &World, task: &Task) -> Option<AddressProblem> {
     let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
-    let task = state.tasks.values().find(|task| task.id.has_text(id))?;
     let is_removed = |key: &NetworkKey| state.networks.get(*key).is_none();
     if task.status.state == TaskState::New && task.spec.uses.networks.iter().any(is_removed) {
         return Some(AddressProblem::NetworkRemoved);
@@ -56,12 +56,12 @@ pub(in crate::observe::why) fn address_problem(world: &World, id: &str) -> Optio
     (full.is_some() || waiting_node.is_none()).then_some(AddressProblem::Waiting { place, full })
 }
 
-/// Describes why the task with this id is waiting for an address.
-pub(in crate::observe::why::chain) fn describe_address_problem(world: &World, id: &str) -> Option<Text> {
+/// Describes why a task is waiting for an address.
+pub(in crate::observe::why::chain) fn describe_address_problem(world: &World, task: &observe::Task) -> Option<Text> {
     let (_, manager) = WorldView(world).leader()?;
-    let service = manager.state.tasks.values().find(|task| task.id.has_text(id))?.service_name.clone();
-    Some(match address_problem(world, id)? {
-        AddressProblem::NetworkRemoved => t!(why_network_removed, service),
+    let task = stored_task(&manager.state, task)?;
+    Some(match address_problem(world, task)? {
+        AddressProblem::NetworkRemoved => t!(why_network_removed, service = task.service_name),
         AddressProblem::Waiting { place, full: None } => place,
         AddressProblem::Waiting { place, full: Some(network) } => {
             let (subnet, usable) = subnet_size(&network)?;
@@ -148,7 +148,7 @@ impl History<'_> {
             _ => false,
         });
         let waiting = tasks.filter(|task| task.desired <= TaskState::Complete);
-        let mut full = waiting.filter_map(|task| match address_problem(self.world, &task.id.text()) {
+        let mut full = waiting.filter_map(|task| match address_problem(self.world, task) {
             Some(AddressProblem::Waiting { full, .. }) => full,
             _ => None,
         });

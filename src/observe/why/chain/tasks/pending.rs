@@ -20,6 +20,7 @@ use crate::swarm::daemon::image::{canonical, familiar, without_digest};
 use crate::swarm::daemon::registry::{ConnectError, PullFailure, domain};
 use crate::swarm::object::{self as swarm, Availability, NodeState, RestartCondition, TaskKey, TaskState};
 use crate::swarm::orchestrator::DelayedStartStatus;
+use crate::swarm::store::State;
 use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
 use std::sync::Arc;
@@ -27,15 +28,25 @@ use std::sync::Arc;
 /// All notes on a task's current state.
 pub(in crate::observe::why::chain) fn task_notes(history: &History<'_>, task: &Task) -> Vec<Text> {
     let world = history.world;
-    let mut notes = Vec::from_iter(not_replaced_note(world, &task.id));
+    let mut notes = Vec::from_iter(not_replaced_note(world, task));
     notes.extend(unreachable_node_notes(world, task).into_iter().flatten());
     notes.extend(
-        [drained_job_note(world, task), describe_address_problem(world, &task.id), waiting_note(history, task)]
+        [drained_job_note(world, task), describe_address_problem(world, task), waiting_note(history, task)]
             .into_iter()
             .flatten(),
     );
-    notes.extend(queue::queue_notes(history, &task.id));
+    if let Some(stored) = world.swarm_leader().and_then(|(_, leader)| stored_task(&leader.state, task)) {
+        notes.extend(queue::queue_notes(history, stored));
+    }
     notes
+}
+
+/// The task in a store that a view shows.
+pub(super) fn stored_task<'s>(state: &'s State, task: &Task) -> Option<&'s Arc<swarm::Task>> {
+    let has_id = |other: &&Arc<swarm::Task>| other.id.has_text(&task.id);
+    let in_service = state.service_named(&task.service).and_then(|own| state.tasks_of_service(own.key).find(has_id));
+    // The tasks of a removed service outlive it.
+    in_service.or_else(|| state.tasks.values().find(has_id))
 }
 
 /// What a task is waiting for.
@@ -43,7 +54,7 @@ pub(in crate::observe::why) fn waiting_note(history: &History<'_>, task: &Task) 
     cut_off_note(history, task)
         .or_else(|| pull_abandoned_note(history, task))
         .or_else(|| undistributed_image_note(history.world, task))
-        .or_else(|| delay_note(history.world, &task.id))
+        .or_else(|| delay_note(history.world, task))
         .or_else(|| never_retried_note(history, task))
         .or_else(|| start_first_deadlock_note(history.world, task))
         .or_else(|| pulling_note(history, task))
@@ -57,7 +68,7 @@ fn cut_off_note(history: &History<'_>, task: &Task) -> Option<Text> {
     let waits = matches!(&*task.state, "assigned" | "accepted" | "preparing" | "ready" | "starting");
     history.cut_off(history.records.len(), host, Time::MAX).filter(|_| waits)?;
     let (_, manager) = WorldView(history.world).leader()?;
-    let stored = manager.state.tasks.values().find(|other| other.id.has_text(&task.id))?;
+    let stored = stored_task(&manager.state, task)?;
     let state = manager.state.nodes.get(stored.node?)?.status.state;
     let node = &task.node;
     Some(match state {
@@ -84,7 +95,7 @@ fn health_check_note(history: &History<'_>, task: &Task) -> Option<Text> {
 /// A running task's container is paused, or its spec is outdated.
 fn running_task_note(world: &World, task: &Task) -> Option<Text> {
     let (_, manager) = WorldView(world).leader()?;
-    let stored = manager.state.tasks.values().find(|other| other.id.has_text(&task.id))?;
+    let stored = stored_task(&manager.state, task)?;
     let service = manager.state.services.get(stored.service)?;
     let host = world.host(world.host_named(&task.node)?);
     let is_paused = |c: &Container| c.paused.is_some() && c.task().is_some_and(|other_task| other_task.id == stored.id);
@@ -120,7 +131,7 @@ fn running_task_note(world: &World, task: &Task) -> Option<Text> {
 pub(in crate::observe::why) fn never_retried_note(history: &History<'_>, task: &Task) -> Option<Text> {
     let world = history.world;
     let (_, manager) = WorldView(world).leader()?;
-    let stored = manager.state.tasks.values().find(|other| other.id.has_text(&task.id))?;
+    let stored = stored_task(&manager.state, task)?;
     let service = manager.state.services.get(stored.service)?;
     let waits = stored.node.is_none() && stored.status.state == TaskState::Pending && stored.status.err.is_some();
     if !waits || manager.leader.as_ref()?.scheduler()?.looks_at(stored.key) {
@@ -149,7 +160,7 @@ pub(in crate::observe::why) fn never_retried_note(history: &History<'_>, task: &
 pub(in crate::observe::why) fn start_first_deadlock_note(world: &World, task: &Task) -> Option<Text> {
     let (_, manager) = WorldView(world).leader()?;
     let state = &manager.state;
-    let stored = state.tasks.values().find(|other| other.id.has_text(&task.id))?;
+    let stored = stored_task(state, task)?;
     let service = state.services.get(stored.service)?;
     let error = stored.status.err.as_deref()?;
     let mut older = state.tasks_of_service(service.key).filter(|other| {
@@ -187,11 +198,11 @@ fn pulling_note(history: &History<'_>, task: &Task) -> Option<Text> {
     let world = history.world;
     let host = world.host(world.host_named(&task.node)?);
     let (_, manager) = WorldView(world).leader()?;
-    let stored = manager.state.tasks.values().find(|other| other.id.has_text(&task.id))?;
+    let stored = stored_task(&manager.state, task)?;
     let image = &stored.spec.image;
     let is_pulling = &*task.state == "preparing" && task.error.is_empty();
     let is_pulled = host.engine.images.contains_key(&canonical(image)) && !host.engine.task_awaits_registry(stored.key);
-    if !is_pulling || is_pulled || describe_address_problem(world, &task.id).is_some() {
+    if !is_pulling || is_pulled || describe_address_problem(world, task).is_some() {
         return None;
     }
     let newest = history.newest(|event| matches!(event, TraceEvent::Task { id, .. } if *id == stored.id))?;
@@ -232,7 +243,7 @@ fn undistributed_image_note(world: &World, task: &Task) -> Option<Text> {
 fn pull_abandoned_note(history: &History<'_>, task: &Task) -> Option<Text> {
     let world = history.world;
     let (_, manager) = WorldView(world).leader()?;
-    let stored = manager.state.tasks.values().find(|other| other.id.has_text(&task.id))?;
+    let stored = stored_task(&manager.state, task)?;
     let key: TaskKey = stored.key;
     let (node, host) = (&task.node, world.host_named(&task.node)?);
     if &*task.state != "preparing" || task.error.is_empty() || !world.host(host).engine.repeats_pull_error(key) {
@@ -267,10 +278,10 @@ fn pull_abandoned_note(history: &History<'_>, task: &Task) -> Option<Text> {
 }
 
 /// What a replacement task in Ready is waiting for.
-fn delay_note(world: &World, id: &str) -> Option<Text> {
+fn delay_note(world: &World, task: &Task) -> Option<Text> {
     let (host, manager) = WorldView(world).leader()?;
     let state = &manager.state;
-    let task = state.tasks.values().find(|task| task.id.has_text(id))?;
+    let task = stored_task(state, task)?;
     let DelayedStartStatus { until, old, replaced } = manager.leader.as_ref()?.waits(task.key)?;
     // Deadlines use the leader's clock, so omit them if it is skewed.
     if task.desired != TaskState::Ready || !world.host(host).clock.is_right() {
@@ -298,9 +309,9 @@ fn delay_note(world: &World, id: &str) -> Option<Text> {
 }
 
 /// Explains that the restart policy leaves a terminated task's slot empty.
-fn not_replaced_note(world: &World, id: &str) -> Option<Text> {
+fn not_replaced_note(world: &World, task: &Task) -> Option<Text> {
     let (_, manager) = WorldView(world).leader()?;
-    let task = manager.state.tasks.values().find(|task| task.id.has_text(id))?;
+    let task = stored_task(&manager.state, task)?;
     let service = manager.state.services.get(task.service)?;
     let reason = no_restart_reason(task)?;
     Some(match service.spec.mode.is_job() {
@@ -335,7 +346,7 @@ pub(in crate::observe::why) fn no_restart_reason(task: &swarm::Task) -> Option<T
 pub(in crate::observe::why::chain) fn unreachable_node_notes(world: &World, task: &Task) -> Option<Vec<Text>> {
     let view = WorldView(world);
     let (_, manager) = view.leader()?;
-    let stored = manager.state.tasks.values().find(|other| other.id.has_text(&task.id))?;
+    let stored = stored_task(&manager.state, task)?;
     let node = manager.state.nodes.get(stored.node?)?;
     if node.status.state == NodeState::Ready || &*task.state != "running" {
         return None;
@@ -361,7 +372,7 @@ pub(in crate::observe::why::chain) fn unreachable_node_notes(world: &World, task
 /// A job's task keeps running on a drained node (control-plane.md §8.1).
 fn drained_job_note(world: &World, task: &Task) -> Option<Text> {
     let (_, manager) = WorldView(world).leader()?;
-    let stored = manager.state.tasks.values().find(|other| other.id.has_text(&task.id))?;
+    let stored = stored_task(&manager.state, task)?;
     let is_job = manager.state.services.get(stored.service)?.spec.mode.is_job();
     let is_drained = manager.state.nodes.get(stored.node?)?.spec.availability == Availability::Drain;
     (is_job && is_drained && stored.status.state == TaskState::Running)

@@ -13,11 +13,10 @@ use std::collections::{BTreeMap, BTreeSet};
 /// How many overtaking services are named.
 const MAX_NAMES: usize = 3;
 
-/// Notes on the task with this ID, if it competes or competed with other services for resources.
-pub(in crate::observe::why) fn queue_notes(history: &History<'_>, id: &str) -> Vec<Text> {
+/// Notes on a task, if it competes or competed with other services for resources.
+pub(in crate::observe::why) fn queue_notes(history: &History<'_>, task: &Task) -> Vec<Text> {
     let world = history.world;
     let Some((_, manager)) = WorldView(world).leader() else { return Vec::new() };
-    let Some(task) = manager.state.tasks.values().find(|task| task.id.has_text(id)) else { return Vec::new() };
     let mut notes = Vec::from_iter(overtaken_note(history, &manager.state, task));
     let blocker = queue::blocker(world, task);
     if blocker.is_none() && !task.status.err.as_deref().is_some_and(lacks_resources) {

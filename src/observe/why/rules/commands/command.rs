@@ -10,6 +10,7 @@ use crate::observe::why::rules::requests::request;
 use crate::observe::why::rules::services::{service, stack};
 use crate::observe::why::rules::tasks::exit;
 use crate::swarm::world::Host;
+use std::collections::BTreeMap;
 
 /// Number of output lines that are quoted.
 const OUTPUT_LINES: usize = 3;
@@ -62,22 +63,18 @@ pub(in crate::observe::why) fn unresolved(cx: &Context<'_>) -> Option<Finding> {
 
 /// The last Docker command that concerns an object, if Docker refused it and nothing has changed the object since.
 pub(in crate::observe::why) fn refused(cx: &Context<'_>, names: &[&str]) -> Option<Finding> {
-    let concerns = |command: &Command<'_>| {
-        let is_named = |name: &&str| {
-            let in_output =
-                || command.failed && command.output.split([' ', '\'', '"', ':', '\n']).any(|word| word == *name);
-            !name.is_empty() && (command.mentions(name) || in_output())
-        };
-        !command.docker.is_empty() && command.docker != "exec" && names.iter().any(is_named)
+    let refusals = cx.last_refusals.get_or_init(|| last_refusals(cx.commands));
+    let index = *names.iter().filter_map(|name| refusals.get(*name)).max()?;
+    let command = &cx.commands[index];
+    let changes = |later: &Command<'_>| {
+        later.changed && concerns_objects(later) && names.iter().any(|name| !name.is_empty() && later.mentions(name))
     };
-    let index = cx.commands.iter().rposition(|command| concerns(command) && (command.failed || command.changed))?;
-    let command = Some(&cx.commands[index]).filter(|command| command.failed)?;
     let succeeds = |later: &Command<'_>| {
         !later.failed && later.docker == command.docker && names.iter().any(|name| later.mentions(name))
     };
     let stack = command.last_word();
     let is_redeployed = |later: &Command<'_>| later.docker == "stack deploy" && !later.failed && later.mentions(stack);
-    if cx.commands[index + 1..].iter().any(|later| succeeds(later) || is_redeployed(later)) {
+    if cx.commands[index + 1..].iter().any(|later| changes(later) || succeeds(later) || is_redeployed(later)) {
         return None;
     }
     // A command that waited for its tasks has failed for a reason that the object's own rules find.
@@ -90,6 +87,19 @@ pub(in crate::observe::why) fn refused(cx: &Context<'_>, names: &[&str]) -> Opti
         return None;
     }
     Some(Finding { typed_at: Some(command.started), ..with_output(cx, command, finding).rated(Severity::Warning) })
+}
+
+fn concerns_objects(command: &Command<'_>) -> bool {
+    !command.docker.is_empty() && command.docker != "exec"
+}
+
+fn last_refusals(commands: &[Command<'_>]) -> BTreeMap<String, usize> {
+    let mut refusals = BTreeMap::new();
+    for (index, command) in commands.iter().enumerate().filter(|(_, it)| it.failed && concerns_objects(it)) {
+        let words = command.names().chain(command.output.split([' ', '\'', '"', ':', '\n']));
+        refusals.extend(words.filter(|word| !word.is_empty()).map(|word| (word.to_owned(), index)));
+    }
+    refusals
 }
 
 /// The last Docker command on a host, if it failed and concerns the host's membership.

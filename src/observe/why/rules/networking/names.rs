@@ -3,7 +3,6 @@
 use super::{endpoint_mode, network};
 use crate::i18n::t;
 use crate::observe::nearest;
-use crate::observe::needs::{self, Need};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity, some_of};
 use crate::observe::why::rules::advice::change;
@@ -77,7 +76,7 @@ pub(in crate::observe::why) fn is_visible<'a>(
 pub(in crate::observe::why) fn unresolved(cx: &Context<'_>, client: &Client<'_>, name: &str) -> Option<Finding> {
     cx.state?;
     let name = name.strip_prefix("tasks.").unwrap_or(name);
-    let owners: Vec<&Service> = cx.services().filter(|service| has_name(cx, service, name)).collect();
+    let owners: Vec<&Service> = cx.directory()?.named(name).collect();
     let is_visible =
         |owner: &&&Service| networks_with_name(cx, owner, name).iter().any(|network| client.is_on(network));
     if let Some(owner) = owners.iter().find(is_visible) {
@@ -211,13 +210,11 @@ fn unknown_name(cx: &Context<'_>, client: &Client<'_>, name: &str) -> Option<Fin
 
 /// Two services have one name on networks that this service is on.
 pub(in crate::observe::why::rules) fn two_owners(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let networks = cx.networks_of(service);
-    let visible = cx.services().flat_map(|owner| {
-        let own_name = cx.networks_of(owner).into_iter().map(|network| (network, &**owner.name()));
-        own_name.chain(aliases(cx, owner)).map(move |(network, name)| (network, name, owner))
-    });
-    let mut visible: Vec<_> =
-        visible.filter(|(network, ..)| networks.iter().any(|own| own.key == network.key)).collect();
+    let mut visible = Vec::new();
+    for network in cx.networks_of(service) {
+        let names = cx.directory()?.shared_names(network.key);
+        visible.extend(names.iter().map(|(name, owner)| (network, name.as_str(), &**owner)));
+    }
     // A clash on the same network is the clearest, and the service's own name the most relevant.
     visible.sort_by_key(|(network, name, _)| (*name, network.key));
     let clashes = visible.windows(2).filter(|pair| pair[0].1 == pair[1].1 && pair[0].2.key != pair[1].2.key);
@@ -234,9 +231,11 @@ pub(in crate::observe::why::rules) fn two_owners(cx: &Context<'_>, service: &Ser
 pub(in crate::observe::why::rules) fn unreachable_peer(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let (host, container) = cx.running(service).into_iter().next()?;
     let client = Client::of(cx, host, container);
-    let mut needs =
-        needs::of(cx.world, cx.state?, service).into_iter().filter(|need| need.peer.is_some() && !need.is_unsure);
-    needs.find_map(|Need { variable, host: name, .. }| {
-        Some(unresolved(cx, &client, name)?.fact(t!(evidence_variable, variable, name)).rated(Severity::Warning))
+    cx.needs(service).iter().filter(|need| need.peer.is_some()).find_map(|need| {
+        let finding = unresolved(cx, &client, need.host)?;
+        if cx.directory()?.is_unsure(cx.world, service, need) {
+            return None;
+        }
+        Some(finding.fact(t!(evidence_variable, variable = need.variable, name = need.host)).rated(Severity::Warning))
     })
 }

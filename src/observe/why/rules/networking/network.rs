@@ -50,7 +50,12 @@ fn uses(service: &Service, network: &Network) -> bool {
 
 /// The problems of the networks that a service uses.
 pub(in crate::observe::why::rules) fn of_service(cx: &Context<'_>, service: &Service) -> Vec<Finding> {
-    cx.networks().filter(|network| uses(service, network)).flat_map(|network| findings(cx, network)).collect()
+    let mut used = cx.networks_of(service);
+    if service.needs_ingress() {
+        used.extend(cx.state.and_then(|state| state.ingress()).map(|ingress| &**ingress));
+    }
+    used.sort_by_key(|network| network.key);
+    used.into_iter().filter(|network| !network.is_predefined()).flat_map(|network| findings(cx, network)).collect()
 }
 
 /// What drops packets from one host to a port of another.
@@ -196,7 +201,7 @@ pub(in crate::observe::why::rules) fn waiting_for_address(
     task: &Task,
 ) -> Option<Finding> {
     let lead = t!(cause_task_without_address, task = docker_name_of(task));
-    let finding = match address_problem(cx.world, &task.id.text())? {
+    let finding = match address_problem(cx.world, task)? {
         AddressProblem::NetworkRemoved => Finding::error(t!(cause_network_removed)).run(cx.inspect(service)),
         AddressProblem::Waiting { full: Some(network), .. } => exhausted(cx, &network)?,
         AddressProblem::Waiting { .. } if service.needs_ingress() && task.status.state == TaskState::New => {

@@ -2,7 +2,6 @@
 
 use super::{network, proxy};
 use crate::i18n::{Text, t};
-use crate::observe::needs;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity, shortened, some_of};
 use crate::observe::why::rules::advice::change;
@@ -304,10 +303,8 @@ fn is_store(cx: &Context<'_>, service: &Service) -> bool {
 /// Whether an update has closed this port of a data store, or of a service that others reach by name. That is good
 /// practice, and a request to the port is how a user checks it.
 pub(in crate::observe::why) fn was_made_private(cx: &Context<'_>, port: u16) -> bool {
-    let Some(state) = cx.state else { return false };
     let mut owners = cx.services().filter(|own| has_published_for_its_image(cx, own, port));
-    publisher(cx, port).is_none()
-        && owners.any(|own| is_store(cx, own) || needs::has_client(cx.world, state, own) || proxy::is_backend(own))
+    publisher(cx, port).is_none() && owners.any(|own| is_store(cx, own) || cx.has_client(own) || proxy::is_backend(own))
 }
 
 /// Whether a service has published a port, and only for the server that it runs now. A web server whose image was

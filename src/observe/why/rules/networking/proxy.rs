@@ -46,10 +46,16 @@ pub(in crate::observe::why::rules) fn api_client_on_worker(cx: &Context<'_>, ser
 
 /// Traefik cannot route to this service or, if this is Traefik, to one of its backends.
 pub(in crate::observe::why::rules) fn traefik(cx: &Context<'_>, service: &Service) -> Option<Finding> {
-    let proxy = if is_traefik(service) { service } else { cx.services().find(|other| is_traefik(other))? };
-    let mut backends =
-        cx.services().filter(|other| !is_traefik(other) && (other.key == service.key || proxy.key == service.key));
-    backends.find_map(|backend| BACKEND_RULES.iter().find_map(|rule| rule(cx, proxy, backend)))
+    let diagnose = |proxy, backend| BACKEND_RULES.iter().find_map(|rule| rule(cx, proxy, backend));
+    if is_traefik(service) {
+        return cx.services().filter(|other| !is_traefik(other)).find_map(|backend| diagnose(service, backend));
+    }
+    diagnose(first_traefik(cx)?, service)
+}
+
+fn first_traefik<'a>(cx: &Context<'a>) -> Option<&'a Service> {
+    let key = cx.traefik.get_or_init(|| cx.services().find(|service| is_traefik(service)).map(|service| service.key));
+    Some(cx.state?.services.get((*key)?)?)
 }
 
 /// Whether this service is a Traefik that may pick an unreachable address at its next poll, even if it serves now.
@@ -101,7 +107,7 @@ fn is_port_label(key: &str) -> bool {
 /// A request went to a closed port of a service, and that port is the one in its Traefik label.
 pub(super) fn label_names_port(cx: &Context<'_>, backend: &Service, port: u16) -> Option<Finding> {
     labels(backend)?.find(|(key, value)| is_port_label(key) && value.parse() == Ok(port))?;
-    port_label(cx, cx.services().find(|proxy| is_traefik(proxy))?, backend)
+    port_label(cx, first_traefik(cx)?, backend)
 }
 
 fn port_label(cx: &Context<'_>, _: &Service, backend: &Service) -> Option<Finding> {

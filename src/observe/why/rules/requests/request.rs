@@ -67,16 +67,16 @@ pub(in crate::observe::why::rules) fn has_failed(trace: &RequestTrace) -> bool {
 }
 
 /// The recent requests, newest first.
-pub(in crate::observe::why::rules) fn recent<'a>(
-    cx: &Context<'a>,
-) -> impl Iterator<Item = Arc<RequestTrace>> + use<'a> {
-    let (table, now) = (cx.world.env.requests(), cx.world.now());
-    let mut numbers: Vec<u64> = (table.last_id.saturating_sub(RECENT)..=table.last_id).collect();
-    numbers.extend(table.loads().filter_map(|load| load.last_failed()));
-    numbers.sort_unstable();
-    let focus = cx.focus;
-    let traces = numbers.into_iter().rev().filter_map(move |number| table.request_trace(Some(number), now));
-    traces.filter(move |trace| focus.covers(trace.begun))
+pub(in crate::observe::why::rules) fn recent(cx: &Context<'_>) -> impl Iterator<Item = Arc<RequestTrace>> {
+    let traces = cx.recent_requests.get_or_init(|| {
+        let table = cx.world.env.requests();
+        let mut numbers: Vec<u64> = (table.last_id.saturating_sub(RECENT)..=table.last_id).collect();
+        numbers.extend(table.loads().filter_map(|load| load.last_failed()));
+        numbers.sort_unstable();
+        let traces = numbers.into_iter().rev().filter_map(|number| table.request_trace(Some(number), cx.world.now()));
+        traces.filter(|trace| cx.focus.covers(trace.begun)).collect()
+    });
+    traces.iter().cloned()
 }
 
 /// The newest selected request that failed or got an error page.

@@ -3,7 +3,6 @@
 use super::{replicas, stack, storage, update};
 use crate::engine::Duration;
 use crate::i18n::t;
-use crate::observe::needs;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::Finding;
 use crate::observe::why::rules::networking::{names, ports, proxy};
@@ -62,7 +61,7 @@ pub(super) fn without_tasks(cx: &Context<'_>, service: &Service) -> Option<Findi
         Mode::Replicated { replicas: 0 } => {
             let command = cx.manager(&format!("docker service scale -d {}=1", service.name()));
             let cause = t!(cause_scaled_to_zero, service = service.name());
-            if needs::has_client(cx.world, cx.state?, service) {
+            if cx.has_client(service) {
                 return Some(Finding::warning(cause).run(command));
             }
             Some(Finding::note(cause).run(command).setting(cx.inspect(service)))

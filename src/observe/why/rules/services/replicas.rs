@@ -20,8 +20,6 @@ use std::sync::Arc;
 
 /// How long a service may lack tasks without progress before it counts as degraded.
 const PATIENCE: Duration = Duration::from_minutes(2);
-/// How long a drain explains a gap in a service.
-const DRAIN_REMEMBERED: Duration = Duration::from_minutes(30);
 /// The time in which the orchestrator stops the tasks of a drained node.
 const DRAIN_TAKES: Duration = Duration::from_secs(1);
 
@@ -79,12 +77,8 @@ pub(in crate::observe::why) fn unsettled(cx: &Context<'_>, service: &Service) ->
     {
         return Some(stopping.after(t!(cause_stop_outlasts_wait)).harms(Level::Changing));
     }
-    let changed = cx.history.records.iter().rev().take_while(|record| cx.world.now() - record.at < PATIENCE);
-    let is_progress = |event: &TraceEvent| match event {
-        TraceEvent::Task { service, .. } | TraceEvent::Service { name: service, .. } => service == name,
-        _ => false,
-    };
-    let is_stuck = is_short && !changed.map(|record| &record.what).any(is_progress);
+    let last_progress = cx.history.recent_of_service(name).last().map(|index| cx.history.records[*index].at);
+    let is_stuck = is_short && last_progress.is_none_or(|at| cx.world.now() - at >= PATIENCE);
     let finding = match is_stuck {
         true => Finding::warning(t!(cause_short_of_tasks, service = name, running, desired)).harms(Level::Degraded),
         false => Finding::note(t!(cause_converging, service = name, running, desired)).harms(Level::Changing),
@@ -184,13 +178,10 @@ pub(in crate::observe::why) fn drained_at_once(
 ) -> Option<Finding> {
     let Mode::Replicated { replicas } = service.spec.mode else { return None };
     cx.nodes().find(|node| node.spec.availability == Availability::Drain)?;
-    let records = &cx.history.records;
-    let recent = &records[records.partition_point(|record| cx.world.now() - record.at > DRAIN_REMEMBERED)..];
-    let (start, node) = recent.iter().enumerate().rev().find_map(|(index, record)| match &record.what {
-        TraceEvent::Node { name, availability: Some("drain"), .. } => Some((index, name)),
-        _ => None,
-    })?;
-    let (drained, later) = (recent[start].at, &recent[start..]);
+    let (start, node) = cx.history.recent_drain()?;
+    let drained = cx.history.records[start].at;
+    let own = cx.history.recent_of_service(service.name()).iter().filter(|index| **index >= start);
+    let later = Vec::from_iter(own.map(|index| cx.history.records[*index]));
     let is_stopped = |event: &TraceEvent| {
         matches!(event, TraceEvent::Task { service: owner, node: Some(own), from, desired: TaskState::Shutdown, why, .. }
             if owner == service.name() && own == node && *from == Some((TaskState::Running, TaskState::Running))

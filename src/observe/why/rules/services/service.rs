@@ -50,7 +50,7 @@ pub(in crate::observe::why) fn findings(cx: &Context<'_>, service: &Service) -> 
 /// tasks can say so.
 pub(in crate::observe::why) fn with_sole_host(cx: &Context<'_>, service: &str, finding: Finding) -> Finding {
     let (None, Some(store)) = (cx.state, cx.world.last_committed()) else { return finding };
-    let Some(own) = store.services.values().find(|own| **own.name() == *service) else { return finding };
+    let Some(own) = store.service_named(service) else { return finding };
     let running = store.tasks_of_service(own.key).filter(|task| task.status.state == TaskState::Running);
     let wanted = running.filter(|task| task.desired == TaskState::Running);
     let hosts: Vec<_> = wanted.filter_map(|task| Some(store.nodes.get(task.node?)?.host)).collect();

@@ -4,12 +4,15 @@ use super::update::is_same_spec;
 use crate::docker::compose::syntax::Tree;
 use crate::engine::Time;
 use crate::i18n::t;
+use crate::observe::why::base::context::Settings;
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, between, some_of};
 use crate::shell::{absolute, quote};
 use crate::swarm::daemon::tree::File;
 use crate::swarm::object::{Mode, Service};
 use crate::swarm::world::record::TraceEvent;
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// The label that names a service's stack.
 const NAMESPACE: &str = "com.docker.stack.namespace";
@@ -46,8 +49,10 @@ impl<'a> Deploy<'a> {
     /// The last successful deploy of a service's stack.
     fn of(cx: &'a Context<'a>, service: &Service) -> Option<Self> {
         let stack = of(service)?;
-        let commands = cx.commands.iter().rev().filter(|command| command.changed && command.mentions(stack));
-        commands.into_iter().find_map(|command| Self::new(cx, command))
+        let deploys =
+            |command: &Command<'_>| command.docker == "stack deploy" && command.changed && command.mentions(stack);
+        let index = cx.last_deploys.get(stack.to_owned(), || cx.commands.iter().rposition(deploys))?;
+        Some(Self { cx, command: &cx.commands[index] })
     }
 
     fn file(&self, path: &str) -> Option<&'a File> {
@@ -66,28 +71,33 @@ impl<'a> Deploy<'a> {
         self.paths().into_iter().filter_map(|path| self.read(path)).collect::<Vec<_>>().join("\n")
     }
 
-    /// The values that the files give for a service, before interpolation, each with the keys that lead to it.
-    fn section(&self, service: &Service) -> Vec<(Vec<String>, String)> {
-        let mut values = Vec::new();
-        for text in self.paths().into_iter().filter_map(|path| self.read(path)) {
-            // The file may have been edited since it was deployed.
-            let Some(tree) = Tree::of_valid(&text) else { continue };
+    /// The settings of each service in one of the files. `None` if it has been removed or made invalid since.
+    fn services_in(&self, path: &str) -> Option<Arc<BTreeMap<String, Settings>>> {
+        self.cx.stack_files.get((self.command.host, absolute(self.command.dir, path)), || {
+            let text = self.read(path)?;
+            let tree = Tree::of_valid(&text)?;
+            let mut services: BTreeMap<String, Settings> = BTreeMap::new();
             tree.for_each_value(&mut |path, value| {
-                if let ["services", name, keys @ ..] = path
-                    && short_name(service) == Some(*name)
-                {
+                if let ["services", name, keys @ ..] = path {
                     let keys = keys.iter().map(|&key| key.to_owned()).collect();
-                    values.push((keys, tree.nodes[value].text().unwrap_or_default().to_owned()));
+                    let value = tree.nodes[value].text().unwrap_or_default().to_owned();
+                    services.entry((*name).to_owned()).or_default().push((keys, value));
                 }
             });
-        }
-        values
+            Some(services.into())
+        })
+    }
+
+    /// What all the files say about a service.
+    fn section(&self, service: &Service) -> Settings {
+        let Some(name) = short_name(service) else { return Settings::new() };
+        let files = self.paths().into_iter().filter_map(|path| self.services_in(path));
+        files.flat_map(|services| services.get(name).cloned().unwrap_or_default()).collect()
     }
 
     /// Whether a service belongs to the stack, but is not in its files.
     pub(in crate::observe::why::rules) fn omits(&self, service: &Service) -> bool {
-        let is_readable =
-            self.paths().iter().all(|path| self.read(path).is_some_and(|text| Tree::of_valid(&text).is_some()));
+        let is_readable = self.paths().iter().all(|path| self.services_in(path).is_some());
         of(service).is_some_and(|stack| self.command.mentions(stack)) && is_readable && self.section(service).is_empty()
     }
 
@@ -241,6 +251,10 @@ pub(in crate::observe::why::rules) fn is_dropped(cx: &Context<'_>, service: &Ser
         return true;
     }
     let Some(deploy) = Deploy::of(cx, service).filter(|deploy| !deploy.command.failed) else { return false };
+    // The log keeps only the end of a large stack's output.
+    if !deploy.section(service).is_empty() {
+        return false;
+    }
     let lines = deploy.command.output.lines();
     let mut deployed = lines
         .filter_map(|line| between(line, "Creating service ", " ").or(between(line, "Updating service ", " ")))

@@ -94,7 +94,7 @@ pub(in crate::observe::why::rules) fn removed_peer(cx: &Context<'_>, service: &S
         return None;
     }
     let (host, container) = cx.running(service).into_iter().next()?;
-    needs::of(cx.world, cx.state?, service).into_iter().find_map(|Need { variable, host: name, .. }| {
+    cx.needs(service).into_iter().find_map(|Need { variable, host: name, .. }| {
         let removal = change::removal(cx, |old| names::is_visible(cx, service, old, name))?;
         names::unresolved(cx, &names::Client::of(cx, host, container), name)?;
         // A modelled request shows the need without a guess.
@@ -116,7 +116,7 @@ pub(in crate::observe::why::rules) fn unknown_database(cx: &Context<'_>, service
     if !container.program.own || container.runtime.database.is_some() || has_other_names {
         return None;
     }
-    let Need { variable, host: name, .. } = needs::of(cx.world, cx.state?, service).into_iter().find(|need| {
+    let Need { variable, host: name, .. } = cx.needs(service).into_iter().find(|need| {
         need.variable.to_ascii_uppercase().split('_').any(|word| DATABASE_WORDS.contains(&word))
             && need.peer.is_none()
             && needs::is_service_name(need.host)

@@ -53,11 +53,11 @@ fn eviction_at<'a>(cx: &Context<'a>, stop: usize) -> Option<Eviction<'a>> {
 /// The latest eviction of a service's tasks, if it is recent. Services that lost tasks together get the same cause.
 pub(in crate::observe::why) fn recent(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let history = &cx.history;
-    let first = history
-        .records
-        .partition_point(|record| cx.world.now() - record.at > REMEMBERED || !cx.focus.covers(record.at));
-    let is_own = |index: &usize| matches!(history.event_at(*index), TraceEvent::Task { service: owner, .. } if owner == service.name());
-    let mut stops = (first..history.records.len()).rev().filter(is_own);
+    let is_remembered = |index: &usize| {
+        let at = history.records[*index].at;
+        cx.world.now() - at <= REMEMBERED && cx.focus.covers(at)
+    };
+    let mut stops = history.recent_of_service(service.name()).iter().copied().rev().take_while(is_remembered);
     let Eviction { reason, node, index } = stops.find_map(|stop| eviction_at(cx, stop))?;
     let time = history.records[index].at;
     let finding = match reason {

@@ -52,11 +52,17 @@ const RULES: &[fn(&Context<'_>, &Pending<'_>) -> Option<Finding>] = &[
 ];
 
 pub(in crate::observe::why::rules) fn diagnose(cx: &Context<'_>, service: &Service, task: &Task) -> Option<Finding> {
+    let name = docker_name_of(task).trim_end_matches('.').to_owned();
+    let Some(left) = cx.placements_left.get().checked_sub(1) else {
+        let cause = t!(cause_pending_unexamined, task = name, error = task.status.err.as_deref()?);
+        return Some(Finding::error(cause).run(format!("why {}", service.name())));
+    };
+    cx.placements_left.set(left);
     let table = decision::of_placement(cx.world, &Placement { task: task.key, made: None })?;
     let nodes = cx.nodes().filter(|node| satisfies(task, node) && task.node.is_none_or(|own| own == node.key));
     let verdict = |node: &Node| table.rejected.iter().find(|rejected| *rejected.node == *cx.name(node.host));
     let candidates = nodes.filter_map(|node| Some((node, verdict(node)?))).collect();
-    let pending = Pending { service, task, name: docker_name_of(task).trim_end_matches('.').to_owned(), candidates };
+    let pending = Pending { service, task, name, candidates };
     let mut finding = RULES.iter().find_map(|rule| rule(cx, &pending))?;
     finding.command = finding.command.or_else(|| cx.list_tasks(service));
     let rows = table.text.lines.iter().filter_map(rejections);
@@ -103,7 +109,7 @@ fn blocked(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
     let first = crate::observe::queue::blocker(cx.world, pending.task)?;
     cx.nodes().find(|node| is_eligible(cx, pending.task, node))?;
     let mut finding = Finding::error(t!(cause_pending_blocked, task = pending.name, service = first.service_name));
-    for note in queue::queue_notes(&cx.history, &pending.task.id.to_string()) {
+    for note in queue::queue_notes(&cx.history, pending.task) {
         finding = finding.fact(note);
     }
     Some(finding.advise(t!(next_unblock_queue)).run(format!("why {}", first.service_name)))
@@ -324,7 +330,7 @@ fn resources(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
         _ => {}
     }
     if nodes.iter().any(|node| !node.too_small) {
-        for note in queue::queue_notes(&cx.history, &pending.task.id.to_string()) {
+        for note in queue::queue_notes(&cx.history, pending.task) {
             finding = finding.fact(note);
         }
     }
