@@ -17,8 +17,8 @@ use crate::observe::log_errors::{abridged, last_error, probe_output};
 use crate::observe::release::ReleaseState;
 use crate::scenario::built_in_images;
 use crate::swarm::daemon::image::{Hosts, ImageBehaviour, tagged};
-use crate::swarm::object::{Service, ServiceSpec, Task};
-use crate::swarm::store::{ReleaseRecord, State};
+use crate::swarm::object::{Service, ServiceKey, Task};
+use crate::swarm::store::{ReleaseRecord, State, Table};
 use crate::swarm::world::World;
 use std::sync::Arc;
 
@@ -41,8 +41,8 @@ pub(crate) struct MissedRelease {
     pub(super) output: Option<String>,
     /// Its tasks that had ended or could not start.
     troubled_tasks: Vec<Task>,
-    /// The specs of the swarm's other services.
-    other_services: Vec<Arc<ServiceSpec>>,
+    /// All services of the swarm, as they were then.
+    services: Table<ServiceKey, Arc<Service>>,
     has_faulty_image: bool,
     /// Some replicas ran it, and none had failed.
     is_progressing: bool,
@@ -73,7 +73,6 @@ impl MissedRelease {
         let release = update.release(store);
         let container = release.failed_container(world);
         let output = container.and_then(|container| probe_output(container).or_else(|| last_error(container)));
-        let others = store.services.values().filter(|other| other.id != update.service.id);
         Self {
             at: world.now(),
             service: update.service.clone(),
@@ -82,7 +81,7 @@ impl MissedRelease {
             record: update.record.clone(),
             output: output.map(|output| abridged(output.trim(), QUOTED_CHARS)),
             troubled_tasks: release.troubled_tasks().cloned().collect(),
-            other_services: others.map(|other| other.spec.clone()).collect(),
+            services: store.services.clone(),
             has_faulty_image: has_faulty_image(world, update),
             is_progressing: release.failed_task(world).is_none() && release.has_running_task(),
             cutoff,

@@ -385,3 +385,17 @@ fn a_stack_file_with_another_replica_count_arrives_after_a_rollback() {
         lab.check(&format!("services['shop_web'].release == '{state}'")).unwrap();
     }
 }
+
+#[test]
+#[ignore = "slow"]
+fn services_that_share_a_rerun_keep_their_set_up() {
+    let sandbox = cases("interleaved");
+    for setting in ["label", "pause"] {
+        let (status, report) = json(&sandbox, &format!("run interleaved.toml --set setting={setting}"));
+        assert_eq!((status, count(&report, "warnings"), count(&report, "notes")), (Some(0), 0, 8), "{report:#}");
+    }
+    // The node was paused before this service existed, so its release can never arrive.
+    let line = "run interleaved.toml --set setting=pause --set extra=--constraint-add=node.hostname==w5";
+    let (status, report) = json(&sandbox, line);
+    assert_eq!((status, count(&report, "warnings"), count(&report, "notes")), (Some(1), 1, 7), "{report:#}");
+}

@@ -95,13 +95,14 @@ impl ReleaseCommands {
     /// The command that made a release: the last that names its service or its stack, or else the last of all.
     pub(super) fn request_of(&self, release: &MissedRelease) -> Option<&Request> {
         let mut earlier = self.requests.iter().filter(|request| request.at <= release.at);
-        let named = earlier.clone().filter(|request| names(&request.operands, &release.service));
+        let names_service = names(&release.service);
+        let named = earlier.clone().filter(|request| names_service(&request.operands));
         named.max_by_key(|request| request.at).or_else(|| earlier.next_back())
     }
 
     /// Whether the client that made a release has itself failed.
     pub(super) fn has_client_failed(&self, release: &MissedRelease) -> bool {
-        self.request_of(release).is_some_and(|request| request.has_failed && names(&request.operands, &release.service))
+        self.request_of(release).is_some_and(|request| request.has_failed && names(&release.service)(&request.operands))
     }
 
     /// The conditions of the successful waits since a time, and when they held.
@@ -124,8 +125,9 @@ impl ReleaseCommands {
     /// What Docker has printed about a service at a terminal since a time.
     pub(super) fn outputs_about(&self, service: &Service, terminal: TerminalId, since: Time) -> Vec<String> {
         let mut outputs = Vec::new();
+        let names_service = names(service);
         for ((words, text), _) in self.outputs.get(&terminal).into_iter().flatten().filter(|(_, at)| **at >= since) {
-            if names(words, service) {
+            if names_service(words) {
                 outputs.push(text.clone());
             } else {
                 outputs.extend(text.lines().filter(|line| mentions(line, service)).map(str::to_owned));
@@ -135,16 +137,18 @@ impl ReleaseCommands {
     }
 }
 
-/// Whether a command's words name a service or its stack.
-fn names(words: &[String], service: &Service) -> bool {
+/// Tests whether a command's words name a service or its stack.
+fn names(service: &Service) -> impl Fn(&[String]) -> bool {
     /// The length of the IDs in Docker's lists.
     const SHORT_ID: usize = 12;
     let stack = service.spec.api.labels.get(NAMESPACE);
     let id = service.id.text();
-    words.iter().any(|word| {
-        let value = word.rsplit_once('=').map_or(word.as_str(), |(_, value)| value);
-        value == &**service.name() || Some(word) == stack || (word.len() >= SHORT_ID && id.starts_with(word))
-    })
+    move |words| {
+        words.iter().any(|word| {
+            let value = word.rsplit_once('=').map_or(word.as_str(), |(_, value)| value);
+            value == &**service.name() || Some(word) == stack || (word.len() >= SHORT_ID && id.starts_with(word))
+        })
+    }
 }
 
 /// Whether a line of a list is about a service, or about one of its tasks or containers.

@@ -198,13 +198,14 @@ impl Intent<'_> {
         if last.is_removed && at > last.ended_at {
             return false;
         }
+        let others = release.services.values().filter(|other| other.id != release.service.id);
         condition.expects_failure_of(&ReleaseFailure {
             release: arrival(&release.record.spec),
             state: release.state,
             earlier_image: &update.replaced.task.image,
             tasks: &release.troubled_tasks,
             is_latest: at <= update.ended_at,
-            other_services: release.other_services.iter().map(|spec| arrival(spec)).collect(),
+            other_services: others.map(|other| arrival(&other.spec)).collect(),
         })
     }
 
