@@ -37,6 +37,7 @@ mod stack;
 mod stand_in;
 mod traffic;
 mod untested;
+mod windows;
 
 pub use experiment::Experiment;
 pub use fix::RunAll;
@@ -195,6 +196,11 @@ impl Drill {
     /// Whether there is any experiment but the deployment.
     pub(crate) fn is_rehearsed(&self) -> bool {
         self.experiments.iter().any(|experiment| experiment.fixed_seed().is_none())
+    }
+
+    /// Whether the caller has left out some experiments.
+    pub(crate) fn is_selection(&self) -> bool {
+        self.experiments.len() < self.planned.len()
     }
 
     /// Every experiment with each of `seeds`, or with its fixed seed.

@@ -41,7 +41,8 @@ pub struct DrillArgs {
     /// Replace a service's program with a generic healthy server; can be repeated.
     #[arg(long, value_name = "SERVICE")]
     pub stand_in: Vec<String>,
-    /// Run only the experiments whose names start with one of these, such as update,node-loss.
+    /// Run only the experiments whose names start with one of these, such as update,node-loss. Fixes are verified in
+    /// those alone, unless --patch is given.
     #[arg(long, value_name = "NAMES", value_delimiter = ',')]
     pub only: Vec<String>,
     /// Inclusive range of seeds for each experiment.

@@ -161,6 +161,7 @@ fn run<'a>(drill: &'a Drill, seeds: &[u64], args: &DrillArgs, workers: &Workers)
     }
     report.width = Some(super::help_width());
     report.is_patch_requested = args.patch.is_some();
+    report.keeps_selection = drill.is_selection() && args.patch.is_none();
     run_each(workers, "experiments", &drill.runs(seeds), &mut |experiment, seed, measurement| {
         report.add(experiment, &measurement, &play_command(args, experiment, seed));
     })?;

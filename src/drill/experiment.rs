@@ -1,20 +1,19 @@
 //! Generates the scenario of each experiment: deploy, start traffic, disrupt, and allow time to recover.
 
 use super::baseline::{Baseline, Profile, SEED};
-use super::clients::addresses;
 use super::cluster::{Cluster, quoted};
 use super::leader::{self, Staging};
 use super::measure::{Measurement, ServiceResult};
 use super::routes::{PROXY_DISCOVERY, Route};
 use super::run::Deployment;
 use super::stack::{Service, Stack};
+use super::windows::{MAX_WINDOW, QUORUM_OUTAGE, reaction_time, stage_time, update_stages, whole_seconds, window};
 use super::{images, labels, traffic};
 use crate::engine::Duration;
 use crate::report::shell_word;
 use crate::scenario::Scenario;
 use crate::scenario::files::ScenarioFile;
 use crate::session::REBOOT_OUTAGE;
-use crate::swarm::api::UpdateConfig;
 use crate::swarm::filesystem::STAND_INS;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,16 +22,9 @@ use std::sync::Arc;
 const CLIENT_START: Duration = Duration::from_secs(8);
 /// Traffic to host-mode ports starts this early, so the external load balancer has found the healthy nodes.
 const WARM_UP: Duration = Duration::from_secs(8);
-/// Enough for an election, followed by the new leader's longer heartbeat timeout.
-const DETECTION: Duration = Duration::from_secs(75);
 /// How long before the traffic the scheduler gets its usual settings back.
 const STAGING_END: Duration = Duration::from_secs(5);
-const QUORUM_OUTAGE: Duration = Duration::from_secs(60);
 const ENGINE_OUTAGE: Duration = Duration::from_secs(3);
-/// How long Swarm waits for an old task to stop before it starts the new one anyway (swarmkit's `TaskTimeout`).
-const OLD_TASK_TIMEOUT: Duration = Duration::from_secs(60);
-const MARGIN: Duration = Duration::from_secs(20);
-const MAX_WINDOW: Duration = Duration::from_hours(6);
 const REQUESTS_PER_SECOND: u32 = 5;
 /// At the rate of its proxy, the two loads would take turns at a round robin, and each would always reach the same task.
 const BACKEND_REQUESTS_PER_SECOND: u32 = 7;
@@ -157,81 +149,6 @@ impl Experiment {
         let all = self.services.iter().zip(&measurement.services);
         all.filter(move |(service, _)| affected.as_ref().is_none_or(|names| names.contains(&*service.name)))
     }
-}
-
-fn whole_seconds(duration: Duration) -> Duration {
-    Duration::from_secs(duration.as_secs())
-}
-
-/// An upper estimate of the time to replace one task.
-fn replacement_time(profile: &Profile) -> Duration {
-    let grace = profile.service.spec.task_template.container_spec.stop_grace_period;
-    profile.time_to_answer() + grace.map_or(Duration::from_secs(10), Duration::from_nanos)
-}
-
-fn restart_time(profile: &Profile) -> Duration {
-    let delay = profile.service.restart_policy().delay;
-    replacement_time(profile) + delay.map_or(Duration::from_secs(5), Duration::from_nanos)
-}
-
-fn rollout_time(profile: &Profile, config: Option<&UpdateConfig>) -> Duration {
-    let (parallelism, delay, monitor) = config.map_or((1, 0, 0), |it| (it.parallelism, it.delay, it.monitor));
-    let batches = if parallelism == 0 { 1 } else { (profile.tasks as u64).div_ceil(parallelism) };
-    // Swarm monitors the last task for at least the update delay.
-    (replacement_time(profile) + Duration::from_nanos(delay)) * batches as i64
-        + Duration::from_nanos(monitor.max(delay))
-}
-
-/// The services in the order of the `update` experiment: proxies, applications, and what those call.
-///
-/// nginx does not start while a backend has no task, and a proxy that restarts last would forget stale addresses. A
-/// database's downtime would hide the requests that its callers fail by themselves.
-fn update_stages(baseline: &Baseline) -> Vec<Vec<&Profile>> {
-    let all = baseline.profiles.iter();
-    let (others, proxies): (Vec<_>, Vec<_>) = all.clone().partition(|it| it.service.backends.is_empty());
-    let (called, callers): (Vec<_>, Vec<_>) =
-        others.into_iter().partition(|it| all.clone().any(|caller| caller.service.needs.contains(&it.service.name)));
-    [proxies, callers, called].into_iter().filter(|stage| !stage.is_empty()).collect()
-}
-
-/// An upper estimate of the time that one of those stages takes.
-fn stage_time(stage: &[&Profile]) -> Duration {
-    let longest = stage.iter().map(|profile| rollout_time(profile, profile.service.update_config())).max();
-    whole_seconds(longest.unwrap_or(Duration::ZERO)).min(MAX_WINDOW / 3)
-}
-
-/// The time that the slowest service gets to recover.
-fn window(baseline: &Baseline, kind: Kind) -> Duration {
-    let needed = |profile: &Profile| {
-        let update = rollout_time(profile, profile.service.update_config());
-        match kind {
-            Kind::Deploy | Kind::Drain => restart_time(profile),
-            Kind::NodeLoss | Kind::LeaderLoss => DETECTION + restart_time(profile),
-            Kind::EngineRestart | Kind::HostReboot => REBOOT_OUTAGE + DETECTION + restart_time(profile),
-            Kind::QuorumLoss | Kind::ClusterReboot => QUORUM_OUTAGE + DETECTION + restart_time(profile),
-            Kind::Update => update,
-            Kind::BrokenUpdate | Kind::Change => {
-                let rollback = rollout_time(profile, profile.service.spec.rollback_config.as_ref());
-                let blocked = if profile.service.has_host_port() { OLD_TASK_TIMEOUT } else { Duration::ZERO };
-                update + rollback + restart_time(profile) + blocked
-            }
-        }
-    };
-    let stages = if kind == Kind::Update { update_stages(baseline) } else { Vec::new() };
-    let delay = stages.iter().rev().skip(1).fold(Duration::ZERO, |sum, stage| sum + stage_time(stage));
-    whole_seconds(delay + baseline.profiles.iter().map(needed).max().unwrap_or(Duration::ZERO) + MARGIN).min(MAX_WINDOW)
-}
-
-fn reaction_time(stack: &Stack) -> Duration {
-    let time = |service: &Service| {
-        let check = service.health_check()?;
-        let is_other = |name: &str| stack.services.iter().any(|it| it.name != service.name && it.is_called(name));
-        let probes = check.retries.min(1_000) as i64 + 1;
-        addresses(&check.test.join(" "))
-            .any(|(name, _)| is_other(name))
-            .then(|| (check.interval.min(MAX_WINDOW) + check.timeout.min(MAX_WINDOW)) * probes)
-    };
-    stack.services.iter().filter_map(time).max().unwrap_or(Duration::ZERO)
 }
 
 fn expect_running(service: &Service, at: Duration) -> String {
@@ -367,6 +284,9 @@ impl<'a> Setup<'a> {
                 format!("{}:{port}/", hosts.join(","))
             }
         };
+        if service.streams.is_empty() {
+            return Vec::new();
+        }
         let is_backend = all.iter().any(|proxy| proxy.service.backends.contains(&service.name));
         let rate = if is_backend { BACKEND_REQUESTS_PER_SECOND } else { REQUESTS_PER_SECOND };
         // Simultaneous requests would reach the load balancer in a random order.
@@ -382,13 +302,14 @@ impl<'a> Setup<'a> {
                 (Route::Overlay { .. }, None) => continue,
             };
             let at = self.start - lead_time(service) + spacing * index;
-            let mut loads = vec![(stream.step.clone(), rate)];
+            let own_rate = stream.interval.map_or_else(|| format!("{rate}/s"), |interval| format!("1/{interval}"));
+            let mut loads = vec![(stream.step.clone(), own_rate)];
             if index == 1 && profile.tasks > 1 {
-                loads.push((format!("rotation-{}", service.name), ROTATING_REQUESTS_PER_SECOND));
+                loads.push((format!("rotation-{}", service.name), format!("{ROTATING_REQUESTS_PER_SECOND}/s")));
             }
             let expect = stream.expect.map(|status| format!(" expect={status}")).unwrap_or_default();
             for (name, rate) in loads {
-                steps.push(self.step(name, at, format!("load http://{target} rate={rate}/s for={}{expect}", end - at)));
+                steps.push(self.step(name, at, format!("load http://{target} rate={rate} for={}{expect}", end - at)));
             }
         }
         steps
@@ -574,6 +495,9 @@ fn broken_update(setup: &Setup, baseline: &Baseline, service: &Service, services
     for Profile { service: own, .. } in &mut profiles {
         if !affected.contains(&*own.name) {
             own.streams.clear();
+        } else if own.name != service.name {
+            // There is one such experiment for each route, so their cost would otherwise be quadratic.
+            own.thin_other_routes(&affected, Duration::from_secs(1) / i64::from(REQUESTS_PER_SECOND));
         }
     }
     let mut experiment = setup.experiment(kind, &[], break_command(service), &profiles, window(baseline, kind));

@@ -134,6 +134,8 @@ pub struct Report<'a> {
     pub(crate) fail_on: Vec<Impact>,
     /// The caller writes the patch, so the report does not suggest that.
     pub(crate) is_patch_requested: bool,
+    /// Fixes are verified only in the experiments that have run, which is too little for a patch.
+    pub(crate) keeps_selection: bool,
     /// The columns of the terminal. Without them, only the brief report wraps its findings.
     pub(crate) width: Option<usize>,
     drill: &'a Drill,
@@ -174,6 +176,7 @@ impl<'a> Report<'a> {
             strict: false,
             fail_on: Impact::HARMFUL.into(),
             is_patch_requested: false,
+            keeps_selection: false,
             width: None,
             drill,
             dependants: dependants::of_databases(&drill.stack.services),

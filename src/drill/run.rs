@@ -13,7 +13,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// A run ends after this long without a change. It exceeds the timeout of a request.
-const QUIET_PERIOD: Duration = Duration::from_secs(5);
+pub(super) const QUIET_PERIOD: Duration = Duration::from_secs(5);
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Deployed sessions that are kept in memory. Further seeds deploy the stack for each run.
 const MAX_SESSIONS: usize = 32;

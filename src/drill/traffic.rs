@@ -1,8 +1,13 @@
 //! Chooses the routes that get traffic, so that each backend of a proxy is measured through that proxy.
 
 use super::routes::{Route, RouteCheck};
+use super::run::QUIET_PERIOD;
 use super::service::Service;
+use crate::engine::Duration;
 use std::collections::BTreeSet;
+
+/// This many of a proxy's routes to unaffected backends get the usual rate. More of them share as many requests.
+const FULL_RATE_ROUTES: usize = 4;
 
 /// The requests on one route of a service.
 #[derive(Clone, Debug)]
@@ -13,9 +18,24 @@ pub(super) struct Stream {
     /// The error with which the route answers without any fault. The drill only guesses the path, so that is no failure.
     pub expect: Option<u16>,
     pub backends: Vec<String>,
+    /// The time between requests, if it gets fewer than the usual rate.
+    pub interval: Option<Duration>,
 }
 
 impl Service {
+    /// Slows down the routes to backends that are not `affected`. Each still gets a request in every [`QUIET_PERIOD`], so
+    /// a run cannot end without noticing that one fails.
+    pub fn thin_other_routes(&mut self, affected: &BTreeSet<&str>, usual_interval: Duration) {
+        let is_other = |stream: &&mut Stream| {
+            !stream.backends.is_empty() && stream.backends.iter().all(|backend| !affected.contains(&**backend))
+        };
+        let others: Vec<&mut Stream> = self.streams.iter_mut().filter(is_other).collect();
+        if others.len() > FULL_RATE_ROUTES {
+            let interval = (usual_interval * others.len() as i64 / FULL_RATE_ROUTES as i64).min(QUIET_PERIOD);
+            others.into_iter().for_each(|stream| stream.interval = Some(interval));
+        }
+    }
+
     /// Gives traffic to the first of `ranked`, and to each later route that reaches a further backend.
     pub fn send_traffic(&mut self, ranked: &[&RouteCheck]) {
         self.port = ranked.first().map(|check| check.port);
@@ -31,7 +51,7 @@ impl Service {
             }
             reached.extend(backends.iter().cloned());
             let expect = check.expectations.first().copied().flatten();
-            self.streams.push(Stream { step, route, expect, backends });
+            self.streams.push(Stream { step, route, expect, backends, interval: None });
         }
     }
 }

@@ -43,6 +43,8 @@ pub struct Advice {
     /// The trade-off or the next step, for when there is no fix.
     pub fallback: String,
     pub is_verified: bool,
+    /// Verification has left out the experiments that the user did not select.
+    pub is_tried_in_selection: bool,
     /// The summary of each candidate that failed verification, and why.
     pub rejected: Vec<(String, String)>,
 }

@@ -1,7 +1,7 @@
 //! Verifies fixes by deploying the edited files on the same cluster and rerunning experiments.
 //!
 //! The fixes for each kind of finding are first tried without the others, and then all are tried together, with every
-//! experiment. A candidate that fails gives way to the next one.
+//! experiment unless the user wants a quick answer about some. A candidate that fails gives way to the next one.
 
 use super::advice::Advice;
 use super::{Draft, Fix, is_for_updates, pin, rewrite};
@@ -107,6 +107,8 @@ pub struct Verifier<'a> {
     pub ran: BTreeMap<String, Kind>,
     /// What they found.
     pub known: BTreeSet<Key>,
+    /// Fixes are tried in those experiments alone.
+    pub keeps_selection: bool,
 }
 
 /// The leader is just another node once tasks move.
@@ -157,7 +159,7 @@ impl Verifier<'_> {
 
     /// With `--only`, a weakness that the other experiments find must not be blamed on a fix.
     fn learn_skipped_experiments(&mut self) -> Result<(), String> {
-        if self.ran.len() == self.drill.planned.len() {
+        if self.keeps_selection || self.ran.len() == self.drill.planned.len() {
             return Ok(());
         }
         let whole = Drill::on_cluster(self.options, self.read, Some(&self.drill.cluster))?;
@@ -247,7 +249,15 @@ impl Verifier<'_> {
         wanted: impl Fn(&Experiment) -> bool,
     ) -> Result<Vec<(&'d Experiment, Measurement)>, String> {
         let mut runs = Vec::new();
-        for experiment in drill.experiments.iter().filter(|it| it.fixed_seed().is_some() || wanted(it)) {
+        // A fix can change which experiments there are. Those of the same kind then stand in for one that is gone.
+        let gone = self.ran.iter().filter(|(name, _)| drill.experiments.iter().all(|it| it.name != **name));
+        let gone: BTreeSet<Kind> = gone.map(|(_, kind)| *kind).collect();
+        let is_selected = |it: &Experiment| {
+            !self.keeps_selection || self.ran.contains_key(&it.name) || gone.iter().any(|kind| is_alike(*kind, it.kind))
+        };
+        for experiment in
+            drill.experiments.iter().filter(|it| it.fixed_seed().is_some() || (wanted(it) && is_selected(it)))
+        {
             let usual = self.seeds.iter().copied().take(if is_update(experiment.kind) { UPDATE_SEEDS } else { 1 });
             let own = witnesses.iter().filter(|(name, ..)| *name == experiment.name).map(|(.., seed)| *seed);
             let seeds: BTreeSet<u64> =

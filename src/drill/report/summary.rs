@@ -124,6 +124,8 @@ impl Report<'_> {
         let step = if by_hand.is_none() && !self.patched().is_empty() {
             if self.is_patch_requested {
                 "review the patch, apply it, and run the drill again".into()
+            } else if self.keeps_selection {
+                "add --patch FILE to verify the fixes in every experiment, and to get them".into()
             } else {
                 format!("add --patch FILE to get the verified fixes for {}", counted(self.patched().len(), "finding"))
             }

@@ -113,6 +113,7 @@ impl Entry {
     /// What introduces the text of the advice.
     pub(super) fn advice_label(&self) -> &'static str {
         match (self.advice.verified(), self.advice.fixes.is_empty()) {
+            (Some(_), _) if self.advice.is_tried_in_selection => "fix (verified in the selected experiments)",
             (Some(_), _) => "fix (verified)",
             (None, false) => "fix (not verified)",
             (None, true) => "advice",

@@ -3,6 +3,7 @@
 use super::Report;
 use crate::drill::experiment::Kind;
 use crate::drill::findings::Finding;
+use crate::drill::fix::advice::Advice;
 use crate::drill::fix::verify::{Edited, Key, Subject, Verifier, key};
 use crate::drill::fix::{self, Change, Fix};
 use crate::drill::{Options, ReadFile, RunAll};
@@ -57,6 +58,7 @@ impl Report<'_> {
             seeds: self.seeds.iter().copied().collect(),
             ran: self.experiments.clone(),
             known: self.entries.iter().map(|entry| key(&entry.finding)).collect(),
+            keeps_selection: self.keeps_selection,
         }
     }
 
@@ -79,7 +81,9 @@ impl Report<'_> {
         let all = verifier.verify(&mut subjects)?;
         let unselected = &verifier.known - &selected;
         let remaining = all.iter().filter(|it| self.is_reported(it, all.iter())).cloned().collect();
-        self.entries.iter_mut().zip(advice).for_each(|(entry, advice)| entry.advice = advice);
+        for (entry, advice) in self.entries.iter_mut().zip(advice) {
+            entry.advice = Advice { is_tried_in_selection: self.keeps_selection, ..advice };
+        }
         Ok(Round { remaining, unselected })
     }
 
@@ -97,6 +101,7 @@ impl Report<'_> {
         let drill = edited.deploy(&self.drill.cluster)?;
         let mut report = Report::new(&drill);
         (report.max_outage, report.max_failed_requests) = (self.max_outage, self.max_failed_requests);
+        report.keeps_selection = self.keeps_selection;
         let verifier = self.verifier(options, read, run);
         for (experiment, measurement) in verifier.measure("drilling the patched stack", &drill, &[], |_| true)? {
             report.add(experiment, &measurement, "");

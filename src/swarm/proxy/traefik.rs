@@ -224,8 +224,8 @@ impl Traefik {
             return Decision::Placeholder;
         }
         let uses_tls = |router: &Router| router.options.has("tls") || entry.options.has("http.tls");
-        let mut matching: Vec<&Router> =
-            self.routing.routers.iter().filter(|router| router.matches(request, report)).collect();
+        let candidates = self.routing.routers_for(&request.host_name());
+        let mut matching: Vec<&Router> = candidates.filter(|router| router.matches(request, report)).collect();
         // A client that adapts to the port uses TLS only if it has to.
         matching.sort_by_key(|router| uses_tls(router));
         let rejection = |router: &Router| match &router.problem {

@@ -123,3 +123,46 @@ fn a_load_from_a_container_resolves_the_name_for_each_request() {
     assert_eq!((requests.total, requests.failed), (305, 5));
     assert!(lab.run("load http://web/ from=nobody rate=1/s for=1s").is_err());
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_broken_update_notices_another_route_that_fails_among_many() {
+    let mut stack = String::from(
+        "services:
+  traefik:
+    image: traefik:v3.6.2
+    command: [--providers.swarm=true, --providers.swarm.exposedbydefault=false, --providers.swarm.refreshseconds=1, --entrypoints.web.address=:80]
+    ports: ['80:80']
+    volumes: ['/var/run/docker.sock:/var/run/docker.sock:ro']
+    deploy: { placement: { constraints: [node.role==manager] } }
+",
+    );
+    for number in 1..=12 {
+        // Traefik forgets the middleware while app1 has no task, and with it the router of app7.
+        let label = match number {
+            1 => "traefik.http.middlewares.zip.compress=true",
+            7 => "traefik.http.routers.a7.middlewares=zip",
+            _ => "other=label",
+        };
+        stack += &format!(
+            "  app{number}:
+    image: nginx
+    deploy:
+      labels: [traefik.enable=true, 'traefik.http.routers.a{number}.rule=Host(`a{number}.example.com`)', traefik.http.services.a{number}.loadbalancer.server.port=80, {label}]
+"
+        );
+    }
+    let drill = prepare(&[("stack.yml", &stack)]);
+    let scenario = &drill.files()["broken-update-app1.toml"];
+    let rate = |host: &str| scenario.split_once(&format!("host={host}.example.com rate=")).unwrap().1.split(' ').next();
+    assert_eq!([rate("a1"), rate("a7")], [Some("5/s"), Some("1/550ms")]);
+
+    let sandbox = crate::support::sandbox::Sandbox::empty("drill-other-route");
+    drill.files().iter().for_each(|(name, text)| sandbox.write(name, text));
+    let run = sandbox.run("run broken-update-app1.toml --json -", "");
+    let report: serde_json::Value = serde_json::from_str(&run.stdout).unwrap();
+    let failing = report["values"].as_array().unwrap().iter().filter(|measure| measure["value"].as_f64() > Some(0.0));
+    let failing = Vec::from_iter(failing.map(|measure| measure["name"].as_str().unwrap()));
+    assert!(failing.iter().any(|name| name.ends_with("-to-app7")), "{failing:?}");
+    assert!(!failing.iter().any(|name| name.ends_with("-to-app8")), "{failing:?}");
+}

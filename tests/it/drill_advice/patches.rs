@@ -203,3 +203,16 @@ fn a_patch_restarts_no_service_that_could_lose_its_data() {
     let patch = drill(&two_workers(), &[("stack.yml", &stack)], "", true, |report| report.to_patch(&str::to_owned));
     assert!(!patch.contains("condition: any"), "{patch}");
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_selection_verifies_in_its_own_experiments_unless_it_writes_a_patch() {
+    let sandbox = Sandbox::empty("patch-selection");
+    sandbox.write("stack.yml", "services:\n  web:\n    image: nginx\n    ports: ['80:80']\n");
+    let line = format!("drill stack.yml {ONE_NODE} --only broken-update --verbose");
+    let quick = sandbox.run(&line, "").stdout;
+    assert!(quick.contains("(verified in the selected experiments)") && !quick.contains("(verified)"), "{quick}");
+    let whole = sandbox.run(&format!("{line} --patch fix.patch"), "").stdout;
+    assert!(whole.contains("(verified)") && !whole.contains("selected experiments"), "{whole}");
+    assert!(sandbox.read("fix.patch").contains("failure_action: rollback"));
+}

@@ -27,6 +27,9 @@ const GO_MAP_SLOTS: u64 = 8;
 pub(super) struct Routing {
     /// The routers by descending priority, including those that Traefik does not use.
     pub routers: Vec<Router>,
+    /// The indices of the routers whose rule needs a host name, by that name, and those of the others.
+    by_host: BTreeMap<String, Vec<usize>>,
+    for_any_host: Vec<usize>,
     pub middlewares: BTreeMap<String, Options>,
     /// The load balancer options of each Traefik service.
     pub services: BTreeMap<String, Options>,
@@ -38,6 +41,27 @@ pub(super) struct Routing {
     pub without_port: BTreeSet<String>,
     /// What Traefik logs about the labels.
     pub errors: Vec<String>,
+}
+
+impl Routing {
+    fn sort_routers(&mut self) {
+        self.routers.sort_by_key(|router| Reverse(router.priority));
+        for (index, router) in self.routers.iter().enumerate() {
+            match router.rule.as_ref().ok().and_then(Rule::hosts) {
+                Some(hosts) => hosts.into_iter().for_each(|host| self.by_host.entry(host).or_default().push(index)),
+                None => self.for_any_host.push(index),
+            }
+        }
+    }
+
+    /// The routers that may match a request for a host name in lower case, by descending priority.
+    pub fn routers_for(&self, host: &str) -> impl Iterator<Item = &Router> + use<'_> {
+        let named = self.by_host.get(host).into_iter().flatten();
+        let mut indices: Vec<usize> = named.chain(&self.for_any_host).copied().collect();
+        indices.sort_unstable();
+        indices.dedup();
+        indices.into_iter().map(|index| &self.routers[index])
+    }
 }
 
 #[derive(Debug)]
@@ -132,7 +156,7 @@ pub(super) fn discover(
     discovery.routing.middlewares.retain(|name, _| !discovery.conflicting_middlewares.contains(name));
     discovery.routing.services.retain(|name, _| !discovery.conflicting_services.contains(name));
     discovery.check_references();
-    discovery.routing.routers.sort_by_key(|router| Reverse(router.priority));
+    discovery.routing.sort_routers();
     (discovery.routing, discovery.pools)
 }
 

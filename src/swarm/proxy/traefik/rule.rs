@@ -76,6 +76,20 @@ impl Rule {
         }
     }
 
+    /// The host names, in lower case, outside which it is certain not to match. `None` if it may match any.
+    pub fn hosts(&self) -> Option<Vec<String>> {
+        match self {
+            Self::Call(name, args) if matches!(name.as_str(), "host" | "hostheader") => {
+                let literal =
+                    |arg: &String| (!arg.contains('*')).then(|| arg.trim_end_matches('.').to_ascii_lowercase());
+                args.iter().map(literal).collect()
+            }
+            Self::Call(..) | Self::Not(_) => None,
+            Self::All(rules) => rules.iter().find_map(Self::hosts),
+            Self::Any(rules) => Some(rules.iter().map(Self::hosts).collect::<Option<Vec<_>>>()?.concat()),
+        }
+    }
+
     /// Returns `None` if the result depends on a matcher that `call` cannot evaluate.
     fn evaluate(&self, call: &impl Fn(&str, &[String]) -> Option<bool>) -> Option<bool> {
         let combine = |rules: &[Rule], decisive: bool| {

@@ -7,6 +7,7 @@ use crate::shell::absolute;
 use crate::swarm::rules::Rules;
 use libyaml_safer::{EventData, Parser};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
 
 /// The entry point of the dashboard, `/ping` and `/metrics`.
 pub(super) const INTERNAL_ENTRY_POINT: &str = "traefik";
@@ -60,8 +61,9 @@ impl Options {
     }
 
     fn within(&self, key: &str) -> impl Iterator<Item = (&str, &String)> {
-        let prefix = format!("{key}.");
-        self.0.range(prefix.clone()..).map_while(move |(key, value)| Some((key.strip_prefix(&prefix)?, value)))
+        let from_key = self.0.range::<str, _>((Bound::Excluded(key), Bound::Unbounded));
+        let endings = from_key.map_while(move |(other, value)| Some((other.strip_prefix(key)?, value)));
+        endings.filter_map(|(ending, value)| Some((ending.strip_prefix('.')?, value)))
     }
 
     pub fn section(&self, key: &str) -> Self {
