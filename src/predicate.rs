@@ -22,6 +22,7 @@ mod blind_spot;
 mod check;
 mod claims;
 mod comparison;
+mod dependency;
 mod evaluate;
 mod explain;
 mod groups;
@@ -35,6 +36,7 @@ mod query;
 mod resources;
 pub(crate) mod score;
 mod select;
+mod spread;
 mod subjects;
 mod syntax;
 mod traffic;
@@ -63,8 +65,8 @@ pub(crate) use lint::fixed_values;
 pub(crate) use lint::{Mistake, NameKind, TextTest};
 pub(crate) use outcome::{Arrival, ReleaseFailure};
 pub use syntax::documentation;
-pub(crate) use watch::Quantity;
 pub use watch::Watcher;
+pub(crate) use watch::{ClauseWatcher, Quantity};
 
 /// Maximum length of a condition, in bytes.
 pub const MAX_CONDITION_BYTES: usize = 4096;

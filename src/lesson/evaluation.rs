@@ -11,7 +11,7 @@ use super::own_swarm::{OwnSwarms, OwnView};
 use crate::engine::Time;
 use crate::i18n::{self, Locale};
 use crate::observe::{Container, Host, Network, Node, Raft, Root, Service, Task, Text, View};
-use crate::predicate::{Subject, UnmetCondition, Verdict, Watcher};
+use crate::predicate::{ClauseWatcher, Subject, UnmetCondition, Verdict, Watcher};
 use crate::session::CompletedCommand;
 use crate::session::{CommandPattern, Session, TerminalId, is_read_only_line};
 use crate::swarm::world::World;
@@ -199,7 +199,7 @@ pub struct StepEvaluator {
     /// The check has failed only on the text of `why`.
     pub(super) missed_why: bool,
     /// The check without its trials.
-    check: Watcher,
+    check: ClauseWatcher,
     trials: Trials,
     pub(super) history: TrialHistory,
     /// Number of finished commands processed.
@@ -235,7 +235,7 @@ impl StepEvaluator {
             has_failed_at_start: false,
             was_held: false,
             missed_why: false,
-            check: Watcher::new(step.check.without_trials()),
+            check: ClauseWatcher::new(step.check.without_trials()),
             trials: Trials::of(&step),
             history: TrialHistory::default(),
             commands_seen: session.done(),
@@ -386,7 +386,7 @@ impl StepEvaluator {
             self.commands_seen = session.done();
         }
         let check_view = StepView { counted: Some(&self.counted), ..view };
-        let holds = *self.check.judge(&check_view).0 == Verdict::True;
+        let holds = self.check.holds(&check_view);
         match self.trials {
             Trials::Passed => {}
             _ if !holds => self.trials = Trials::NotDue,

@@ -21,7 +21,7 @@ use crate::observe::{ObjectRef, Root, Service, Text, View, WorldView};
 pub(super) struct Aggregate {
     /// The address of the expression in the condition's shared tree.
     site: usize,
-    list: Root,
+    pub(super) list: Root,
     /// The largest subexpressions that depend only on the element, each with the number of variables in scope.
     terms: Vec<(Node, usize)>,
     /// Only elements whose first term equals this can match: `n.name` in `tasks.filter(t, t.node == n.name && ..)`.
@@ -174,6 +174,8 @@ impl Aggregate {
 pub(super) struct Groups {
     signatures: BTreeMap<ElementId, Signature>,
     groups: BTreeMap<Signature, (ObjectRef, usize)>,
+    /// Increases whenever an element enters or leaves a group.
+    revision: u64,
 }
 
 impl Groups {
@@ -202,6 +204,7 @@ impl Groups {
             }
             None => self.signatures.remove(&id),
         };
+        self.revision += 1;
         let Some(old) = old else { return };
         match self.groups.get_mut(&old) {
             Some((_, size)) if *size > 1 => *size -= 1,
@@ -217,6 +220,8 @@ pub(super) struct Index {
     groups: Vec<Groups>,
     /// The change feed of each list, and whether its last poll succeeded.
     feeds: Vec<(Root, Feed, bool)>,
+    /// How often one of those polls has had another result than the one before.
+    availability_changes: u64,
     /// Up to date only if the condition reads them.
     pub(super) reservations: Reservations,
     reads_reservations: bool,
@@ -240,6 +245,7 @@ impl Index {
         }
         Self {
             feeds,
+            availability_changes: 0,
             groups: vec![Groups::default(); aggregates.len()],
             aggregates: aggregates.clone(),
             live: contains(tree, &|kind| matches!(kind, Kind::Call(Function::Live, _))).then(LiveCounts::new),
@@ -257,6 +263,16 @@ impl Index {
         self.services.get_or_init(|| view.services()).clone()
     }
 
+    /// Increases whenever an update changes what the index tells about a list.
+    pub(super) fn revision(&self, list: Root) -> u64 {
+        let own = self.aggregates.iter().zip(&self.groups).filter(|(aggregate, _)| aggregate.list == list);
+        let besides = match list {
+            Root::Containers => self.live.as_ref().map_or(0, LiveCounts::revision),
+            _ => self.availability_changes,
+        };
+        besides + own.map(|(_, groups)| groups.revision).sum::<u64>()
+    }
+
     pub(super) fn update(&mut self, view: WorldView<'_>) {
         if self.services_stamp != view.stamp(Root::Services) {
             self.services_stamp = view.stamp(Root::Services);
@@ -271,6 +287,7 @@ impl Index {
             self.reservations.update(&leader.state);
         }
         for (list, feed, is_available) in &mut self.feeds {
+            let was_available = *is_available;
             *is_available = feed.poll(view, &mut |id, element| {
                 for (aggregate, groups) in self.aggregates.iter().zip(&mut self.groups) {
                     if aggregate.list == *list {
@@ -278,6 +295,7 @@ impl Index {
                     }
                 }
             });
+            self.availability_changes += u64::from(*is_available != was_available);
         }
     }
 

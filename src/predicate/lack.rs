@@ -103,9 +103,14 @@ pub(super) fn trial_parts(tree: &Node, challenge: bool) -> Vec<(usize, &Node)> {
 
 /// The tree with `true` in place of each part that calls `after`.
 pub(super) fn without_trials(tree: &Node) -> Node {
+    without_parts(tree, &is_trial)
+}
+
+/// The tree with `true` in place of each operand of its outer `&&` that is omitted.
+pub(super) fn without_parts(tree: &Node, is_omitted: &dyn Fn(&Node) -> bool) -> Node {
     let kind = match &tree.kind {
-        Kind::And(a, b) => Kind::And(Box::new(without_trials(a)), Box::new(without_trials(b))),
-        _ if is_trial(tree) => Kind::Literal(Value::Bool(true)),
+        Kind::And(a, b) => Kind::And(Box::new(without_parts(a, is_omitted)), Box::new(without_parts(b, is_omitted))),
+        _ if is_omitted(tree) => Kind::Literal(Value::Bool(true)),
         other => other.clone(),
     };
     Node { kind, span: tree.span }

@@ -299,35 +299,30 @@ pub fn documentation() -> String {
 
 /// Collects the roots that an expression reads.
 pub(super) fn collect_roots(node: &Node, out: &mut BTreeSet<Root>) {
-    if let Kind::Root(root) = node.kind {
-        out.insert(root);
-    }
-    if let Kind::Call(Function::Spread | Function::Capacity | Function::Reserved, _) = node.kind {
-        out.extend([Root::Services, Root::Nodes, Root::Tasks]);
-    }
-    if let Kind::Call(Function::Live, _) = node.kind {
-        out.extend([Root::Services, Root::Containers]);
-    }
-    if let Kind::Call(Function::Release, _) = node.kind {
-        out.extend([Root::Services, Root::Tasks]);
-    }
-    if let Kind::Call(Function::Usage, _) = node.kind {
-        // CPU use changes between events too.
-        out.extend([Root::Containers, Root::Time]);
-    }
-    if let Kind::Call(Function::Answer | Function::Resolve, _) = node.kind {
-        out.insert(Root::Reach);
-    }
-    if let Kind::Call(Function::Ran | Function::Refused | Function::Printed, _) = node.kind {
-        out.insert(Root::Typed);
-    }
-    if let Kind::Call(Function::Kept, _) = node.kind {
-        out.extend([Root::Services, Root::Hosts, Root::Containers, Root::Typed]);
-    }
-    if let Kind::Call(Function::Query(query), _) = node.kind {
-        out.extend(query.roots());
+    match node.kind {
+        Kind::Root(root) => _ = out.insert(root),
+        Kind::Call(function, _) => out.extend(function.roots()),
+        _ => {}
     }
     visit_children(node, &mut |child| collect_roots(child, out));
+}
+
+impl Function {
+    /// The parts of the view whose changes can change its result, apart from those that its arguments read.
+    pub(super) fn roots(self) -> &'static [Root] {
+        match self {
+            Self::Spread | Self::Capacity | Self::Reserved => &[Root::Services, Root::Nodes, Root::Tasks],
+            Self::Live => &[Root::Services, Root::Containers],
+            Self::Release => &[Root::Services, Root::Tasks],
+            // CPU use changes between events too.
+            Self::Usage => &[Root::Containers, Root::Time],
+            Self::Answer | Self::Resolve => &[Root::Reach],
+            Self::Ran | Self::Refused | Self::Printed => &[Root::Typed],
+            Self::Kept => &[Root::Services, Root::Hosts, Root::Containers, Root::Typed],
+            Self::Query(query) => query.roots(),
+            _ => &[],
+        }
+    }
 }
 
 /// Visits a node's children from left to right.

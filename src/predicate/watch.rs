@@ -3,14 +3,16 @@
 //! It relies on the view's change counters, so a watcher must follow a single run forwards in time.
 
 use super::comparison::{Comparison, record_skipped};
+use super::dependency::Dependency;
 use super::evaluate::Evaluator;
-use super::groups::{Index, contains};
-use super::syntax::{Function, Kind, Node};
+use super::groups::Index;
+use super::lack::without_parts;
+use super::syntax::{Kind, Node};
 use super::vacuity::Vacuity;
 use super::{BlindSpot, BlindSpotKind, Claim, Condition, ConditionError, Verdict, check, claims, value};
 use crate::observe::live::LiveCounts;
 use crate::observe::serving::AnswerCache;
-use crate::observe::{Root, View, WorldView};
+use crate::observe::{Root, View};
 use crate::swarm::world::World;
 use std::borrow::Cow;
 
@@ -18,31 +20,30 @@ use std::borrow::Cow;
 #[derive(Clone, Debug)]
 pub struct Watcher {
     condition: Condition,
-    stamps: Vec<(Root, u64)>,
+    dependencies: Vec<Dependency>,
+    /// The roots that the last evaluation has read as a whole, as it does to find out why a result is unknown.
+    scanned: Vec<Root>,
     /// See [`Self::traffic_stamp`]. `None` before the first evaluation.
     requests: Option<u64>,
     index: Index,
     answers: AnswerCache,
-    /// Whether it reads more of the containers than the `live` counts.
-    reads_containers: bool,
-    /// The revision of the `live` counts at the last change of the containers.
-    live_revision: Option<u64>,
+    /// `None` once something that it reads has changed.
     last: Option<Verdict>,
 }
 
 impl Watcher {
     /// Creates a watcher without evaluating the condition.
     pub fn new(condition: Condition) -> Self {
-        let stamps = condition.roots.iter().map(|&root| (root, 0)).collect();
-        let index = Index::new(&condition.tree, &condition.aggregates);
-        let reads_containers = contains(&condition.tree, &|kind| {
-            matches!(
-                kind,
-                Kind::Root(Root::Containers) | Kind::Call(Function::Usage | Function::Kept | Function::Query(_), _)
-            )
-        });
-        let answers = AnswerCache::default();
-        Self { condition, stamps, requests: None, index, answers, reads_containers, live_revision: None, last: None }
+        let Condition { tree, aggregates, roots, .. } = &condition;
+        Self {
+            dependencies: roots.iter().map(|root| Dependency::new(*root, tree, aggregates)).collect(),
+            scanned: Vec::new(),
+            requests: None,
+            index: Index::new(tree, aggregates),
+            answers: AnswerCache::default(),
+            last: None,
+            condition,
+        }
     }
 
     /// The condition.
@@ -50,12 +51,14 @@ impl Watcher {
         &self.condition
     }
 
-    /// Returns the current verdict, and whether the condition was re-evaluated.
+    /// Returns the current verdict, and whether the world has [changed](Self::changed).
     pub fn judge(&mut self, view: &dyn View) -> (&Verdict, bool) {
         let changed = self.changed(view);
-        if changed || self.last.is_none() {
+        if self.last.is_none() {
             let (mut evaluator, tree) = self.evaluator(view);
-            self.last = Some(evaluator.verdict(tree));
+            let verdict = evaluator.verdict(tree);
+            self.scanned = evaluator.scanned_roots();
+            self.last = Some(verdict);
         }
         (self.last.as_ref().expect("it has been evaluated"), changed)
     }
@@ -72,8 +75,11 @@ impl Watcher {
         (evaluator, &self.condition.tree)
     }
 
-    /// Evaluates the condition even if nothing has changed, and records the operands of its `comparisons`.
+    /// The verdict as of the last call of [`Self::changed`]. `comparisons` must be the same each time, and get their operands.
     pub(crate) fn evaluate(&mut self, view: &dyn View, comparisons: &mut [Comparison]) -> Verdict {
+        if let Some(verdict) = &self.last {
+            return verdict.clone();
+        }
         comparisons.iter_mut().for_each(|comparison| comparison.operands = None);
         let (mut evaluator, tree) = self.evaluator(view);
         evaluator.comparisons = comparisons;
@@ -81,6 +87,7 @@ impl Watcher {
         if verdict == Verdict::False {
             record_skipped(&mut evaluator, tree);
         }
+        self.scanned = evaluator.scanned_roots();
         self.last = Some(verdict.clone());
         verdict
     }
@@ -109,8 +116,8 @@ impl Watcher {
 
     /// Whether nothing but `time` has changed since the last evaluation.
     pub(crate) fn only_time_passed(&self, view: &dyn View) -> bool {
-        let is_same = |&(root, seen): &(Root, u64)| root == Root::Time || view.stamp(root) == seen;
-        self.requests == Some(self.traffic_stamp(view)) && self.stamps.iter().all(is_same)
+        let is_same = |it: &Dependency| it.root == Root::Time || view.stamp(it.root) == it.stamp;
+        self.requests == Some(self.traffic_stamp(view)) && self.dependencies.iter().all(is_same)
     }
 
     pub(crate) fn reads_time(&self) -> bool {
@@ -125,32 +132,30 @@ impl Watcher {
             + world.map_or(0, |world| world.env.requests().servers.revision())
     }
 
-    /// Whether an input has changed since the last call. If so, the cached verdict is stale until [`Self::evaluate`].
+    /// Whether a root that the condition reads has changed since the last call.
+    ///
+    /// The verdict is dropped only if the change concerns it. Callers hear of the other changes too, because their doubts
+    /// about a verdict depend on more of the world than the verdict does.
     pub(crate) fn changed(&mut self, view: &dyn View) -> bool {
         let requests = self.traffic_stamp(view);
-        let mut changed = self.requests.replace(requests) != Some(requests);
-        for index in 0..self.stamps.len() {
-            let (root, seen) = self.stamps[index];
-            let stamp = view.stamp(root);
-            if stamp != seen {
-                self.stamps[index].1 = stamp;
-                changed |= match root {
-                    Root::Containers => self.reads_containers || self.live_changed(view),
-                    Root::Reach => changed || whole_world(view).is_none_or(|world| self.answers.has_changed(world)),
-                    _ => true,
-                };
+        let mut is_stale = self.requests.replace(requests) != Some(requests);
+        let mut changed = false;
+        for dependency in &mut self.dependencies {
+            let stamp = view.stamp(dependency.root);
+            if std::mem::replace(&mut dependency.stamp, stamp) == stamp {
+                continue;
+            }
+            if dependency.root == Root::Reach {
+                is_stale = is_stale || whole_world(view).is_none_or(|world| self.answers.has_changed(world));
+            } else {
+                is_stale |= dependency.has_changed(view, &mut self.index) || self.scanned.contains(&dependency.root);
+                changed |= !dependency.is_only_counted;
             }
         }
-        changed
-    }
-
-    /// Whether a `live` count may have changed since the last call. Most events of containers change none.
-    fn live_changed(&mut self, view: &dyn View) -> bool {
-        let seen = self.live_revision.take();
-        let (Some(counts), Some(world)) = (&mut self.index.live, view.as_world()) else { return true };
-        counts.update(WorldView(world));
-        self.live_revision = Some(counts.revision());
-        self.live_revision != seen
+        if is_stale {
+            self.last = None;
+        }
+        changed || is_stale
     }
 }
 
@@ -159,6 +164,39 @@ fn whole_world(view: &dyn View) -> Option<&World> {
     match view.reported_world()? {
         Cow::Borrowed(world) => Some(world),
         Cow::Owned(_) => None,
+    }
+}
+
+/// A watched condition of which only the truth matters.
+///
+/// Every health check and request changes the containers or the network, and the managers' store changes far less often.
+/// So the clauses that read only the store have a watcher of their own.
+#[derive(Clone, Debug)]
+pub(crate) struct ClauseWatcher {
+    condition: Condition,
+    of_store: Watcher,
+    others: Watcher,
+}
+
+impl ClauseWatcher {
+    pub(crate) fn new(condition: Condition) -> Self {
+        let part = |tree: Node| Condition::new(&condition.source, tree);
+        let reads_only_store = |clause: &Node| {
+            let clause = part(clause.clone());
+            let is_stored = |root: &Root| matches!(root, Root::Services | Root::Tasks | Root::Nodes | Root::Networks);
+            clause.roots.iter().all(is_stored) && !clause.reads_requests && !clause.reads_usage
+        };
+        let of_store = Watcher::new(part(without_parts(&condition.tree, &|clause| !reads_only_store(clause))));
+        let others = Watcher::new(part(without_parts(&condition.tree, &reads_only_store)));
+        Self { condition, of_store, others }
+    }
+
+    pub(crate) fn condition(&self) -> &Condition {
+        &self.condition
+    }
+
+    pub(crate) fn holds(&mut self, view: &dyn View) -> bool {
+        *self.of_store.judge(view).0 == Verdict::True && *self.others.judge(view).0 == Verdict::True
     }
 }
 

@@ -1,5 +1,7 @@
 //! Compares change-driven evaluation with evaluation after every event.
 
+mod generated;
+
 use crate::engine::{Duration, Time};
 use crate::observe::{FieldValue, Kind, ObjectList, Root, View, WorldView, roots};
 use crate::predicate::{Condition, Expression, FUNCTIONS, Watcher, fixed_values};
