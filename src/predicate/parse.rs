@@ -204,16 +204,19 @@ fn closing_bracket(source: &str, open: usize) -> usize {
     source.len()
 }
 
-/// Extends a range to the left until its parentheses are balanced.
-fn balanced(source: &str, (mut start, end): Range) -> Range {
-    for _ in 0..60 {
-        let text = &source[start..end];
-        let open = outside_strings(text).filter(|(_, c)| *c == '(').count();
-        let close = outside_strings(text).filter(|(_, c)| *c == ')').count();
-        match source[..start].rfind('(') {
-            Some(at) if close > open => start = at,
-            _ => break,
+/// Extends a range until its parentheses are balanced. The tree has no node for those that only group.
+fn balanced(source: &str, (mut start, mut end): Range) -> Range {
+    let mut unclosed = 0;
+    for (_, c) in outside_strings(&source[start..end]) {
+        match c {
+            '(' => unclosed += 1,
+            ')' if unclosed > 0 => unclosed -= 1,
+            ')' => start = source[..start].rfind('(').unwrap_or(start),
+            _ => {}
         }
+    }
+    for _ in 0..unclosed {
+        end += source[end..].find(')').map_or(0, |at| at + 1);
     }
     (start, end)
 }

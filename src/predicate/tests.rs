@@ -114,6 +114,14 @@ fn explanations_show_the_observed_values() {
 }
 
 #[test]
+fn a_quoted_clause_keeps_its_parentheses() {
+    for clause in [r#"!("m3" in nodes)"#, "(1 + 2) * (3 + 4) > (5 + raft.term)", "!(!(raft.quorum))"] {
+        let condition = Condition::parse(clause).unwrap();
+        assert_eq!(explain::text(&condition.tree, clause), clause);
+    }
+}
+
+#[test]
 fn errors_have_a_span_and_a_message() {
     let mut output = String::new();
     for source in [
