@@ -47,6 +47,7 @@ evidence_downgrade = The new image has opened the data of { $service }, so the o
 cause_image_port_closed = Requests go to container port { $port } of { $name }, but { $image } listens on { $ports }.
 cause_port_unpublished = { $service } no longer publishes port { $port }.
 next_rollback = Roll back to the previous spec:
+next_deploy_again = The stack file still has the change, so the next deploy tries it again.
 next_correct_stack_file = Correct the stack file too, or the next deploy repeats the change.
 next_await_replacement = This task has an earlier spec. Check that Swarm is replacing it:
 answer_alternative = To keep the change instead:

@@ -45,6 +45,7 @@ evidence_downgrade = Новый образ уже открывал данные 
 cause_image_port_closed = Запросы идут на порт контейнера { $port } в { $name }, а { $image } слушает { $ports }.
 cause_port_unpublished = { $service } больше не публикует порт { $port }.
 next_rollback = Откатите сервис к предыдущему описанию:
+next_deploy_again = Изменение осталось в файле стека, поэтому следующее развёртывание повторит попытку.
 next_correct_stack_file = Исправьте и файл стека, иначе следующее развёртывание повторит изменение.
 next_await_replacement = У этой задачи прежнее описание. Проверьте, что Swarm её заменяет:
 answer_alternative = Если изменение нужно сохранить:

@@ -14,6 +14,7 @@ use crate::observe::why::base::finding::{
 use crate::observe::why::base::partition;
 use crate::observe::why::chain::cluster::election::several_leaders;
 use crate::observe::why::rules::advice::caution;
+use crate::observe::why::rules::advice::change;
 use crate::observe::why::rules::cluster::forced;
 use crate::observe::why::rules::cluster::membership;
 use crate::observe::why::rules::services::stack;
@@ -176,7 +177,7 @@ fn with_notes_merged(findings: Vec<Finding>) -> Vec<Finding> {
 pub(super) fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation {
     let changed = plan::changed_services(cx, finding.command.as_deref().unwrap_or_default());
     if changed.into_iter().any(|service| stack::of(service).is_some())
-        && !finding.observations.contains(&t!(next_correct_stack_file))
+        && !finding.observations.iter().any(change::is_stack_file_reminder)
     {
         finding.observations.push(t!(next_match_stack_file));
     }

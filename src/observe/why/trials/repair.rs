@@ -42,6 +42,12 @@ impl Advised {
         Self { finding: self.finding.observed(observation), ..self }
     }
 
+    /// Says that the search has ended early, unless the advice already says that it was not tried.
+    fn out_of_budget(self) -> Self {
+        let is_said = self.finding.observations.contains(&t!(trial_not_tried));
+        self.observed((!is_said).then(|| t!(trial_out_of_budget)))
+    }
+
     /// Whether an entry went away with the cause. A fault is a cause of its own.
     pub(in crate::observe::why) fn has_effect(&self, entry: &Entry) -> bool {
         entry.finding.faults.is_empty()
@@ -77,7 +83,7 @@ fn decide<'a>(
         return checked(&mut search, assessment, finding);
     }
     let Ok(alone) = trials.run("", &search.goal) else {
-        return checked(&mut search, assessment, finding).observed(t!(trial_out_of_budget));
+        return checked(&mut search, assessment, finding).out_of_budget();
     };
     let (later, mut harm) = trials.examine(&alone, |cx| {
         trials.forecast.borrow_mut().note_stalls(cx);
@@ -112,7 +118,7 @@ fn decide<'a>(
     let is_foreseen = trials.forecast.borrow().has_error(&failing);
     let unrepaired = (assessment.level == Level::Changing && !is_foreseen)
         .then(|| t!(trial_alone_fails, time = alone.length(), parts = names(&failing)));
-    let shortage = result.is_err().then(|| t!(trial_out_of_budget));
+    let is_out_of_budget = result.is_err();
     if let Ok(Some(mut plan)) = result {
         if !include_fault(&mut search, &mut plan, &finding) {
             return checked(&mut search, assessment, finding);
@@ -132,7 +138,7 @@ fn decide<'a>(
             checked(&mut search, assessment, finding).observed(unrepaired).observed(others)
         }
     };
-    advised.observed(shortage)
+    if is_out_of_budget { advised.out_of_budget() } else { advised }
 }
 
 /// Starts a plan with the repair of a finding's fault, unless it has that. False if the plan then fails.
@@ -284,7 +290,7 @@ fn with_plan(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, advised: Advi
         _ => Some(t!(next_sequence)),
     };
     let advice = advice.map(|advice| Text::join(cautions.into_iter().chain([advice]), " "));
-    let reminder = edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| t!(next_correct_stack_file));
+    let reminder = edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| change::stack_file_reminder(&finding));
     finding.observations.extend(reading::success(search, harmed, plan));
     if finding.restores() && left.is_empty() {
         let broken = Parts::from_iter(later.iter().flat_map(Assessment::broken_services));

@@ -222,3 +222,12 @@ pub(in crate::observe::why) fn removal(cx: &Context<'_>, had_it: impl Fn(&Servic
         _ => None,
     })
 }
+
+/// What to do about the stack file once its deploy has been undone. If a fault failed the deploy, the file may be right.
+pub(in crate::observe::why) fn stack_file_reminder(finding: &Finding) -> Text {
+    if finding.faults.is_empty() { t!(next_correct_stack_file) } else { t!(next_deploy_again) }
+}
+
+pub(in crate::observe::why) fn is_stack_file_reminder(text: &Text) -> bool {
+    *text == t!(next_correct_stack_file) || *text == t!(next_deploy_again)
+}

@@ -248,5 +248,6 @@ fn rolled_back(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Fin
         }
     };
     let finding = Finding { is_past: true, ..finding };
-    finding.observed(change::was_last_deployed(cx, service).then(|| t!(next_correct_stack_file)))
+    let reminder = change::was_last_deployed(cx, service).then(|| change::stack_file_reminder(&finding));
+    finding.observed(reminder)
 }
