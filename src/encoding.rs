@@ -20,6 +20,19 @@ pub(crate) fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, String> {
     Err(format!("is not valid {} (in line {line}); save it with UTF-8 encoding", encoding.name()))
 }
 
+/// Names the first character that looks like a space, or like nothing, but that TOML and YAML take for a letter.
+pub(crate) fn false_space(text: &str) -> Option<String> {
+    text.chars().find_map(|c| {
+        let name = match c {
+            '\u{a0}' | '\u{2007}' | '\u{202f}' => "a no-break space",
+            '\u{200b}' | '\u{2060}' => "a zero-width character",
+            _ if c.is_whitespace() && !c.is_ascii() => "a typographic space",
+            _ => return None,
+        };
+        Some(format!("{name} (U+{:04X})", u32::from(c)))
+    })
+}
+
 /// Escapes all but the unreserved characters of RFC 3986.
 pub(crate) fn percent_encode(text: &str) -> String {
     const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');

@@ -76,6 +76,17 @@ impl Source {
 }
 
 impl Loader<'_> {
+    /// A further line for an error. Docker's message does not name such a character, and an editor does not show it.
+    pub fn false_space_note(&self, paths: &[String]) -> Option<String> {
+        paths.iter().find_map(|path| {
+            let bytes = (self.read)(path).ok()?;
+            encoding::decode_lossy(&bytes).lines().zip(1..).find_map(|(line, number)| {
+                let space = encoding::false_space(line.split('#').next()?)?;
+                Some(format!("\n{path}:{number}: this line has {space}; replace it with an ordinary space"))
+            })
+        })
+    }
+
     /// Merges and interpolates the files, with placeholders for confidential variables.
     pub fn project(&mut self, paths: &[String], directory: &str, source: &mut Source) -> Result<Project, String> {
         let (mut documents, mut references) = (Vec::new(), References::default());

@@ -122,7 +122,8 @@ impl<'a> Loader<'a> {
         let directory = compose::absolute(&compose::absolute(&self.options.directory, first), "..");
         let in_files = |problem: String| format!("{}: {problem}", paths.join(", "));
         let mut stack = Stack { name: self.options.name.clone(), ..Stack::default() };
-        let mut project = self.project(paths, &directory, &mut stack.source)?;
+        let project = self.project(paths, &directory, &mut stack.source);
+        let mut project = project.map_err(|problem| problem + &self.false_space_note(paths).unwrap_or_default())?;
         if project.services.is_empty() {
             return Err(in_files("the stack has no services".into()));
         }

@@ -149,7 +149,7 @@ fn read_scenario(path: &str, file: &File, top: &Table, read: ReadFile) -> Scenar
     let (policy, setup) = policy::read(file, top);
     let mut host_files = Vec::new();
     let cluster = match top.table("cluster") {
-        Some(table) => Some(cluster::read(file, table, read, &mut host_files)),
+        Some(table) => cluster::read(file, table, read, &mut host_files),
         None => {
             if !top.has("cluster") {
                 top.missing("cluster", "[cluster] with managers = 3 and workers = 3");
@@ -200,7 +200,8 @@ fn read_scenario(path: &str, file: &File, top: &Table, read: ReadFile) -> Scenar
 /// Reads the initial state of a lesson, in scenario syntax: the hosts, image behaviour and files.
 pub(crate) fn initial_state(path: &str, file: &File, top: &Table) -> Scenario {
     let in_scenarios_only = |_: &str| Err("cannot be used in a lesson; list the hosts".to_owned());
-    let cluster = top.table("cluster").map(|table| cluster::read(file, table, &in_scenarios_only, &mut Vec::new()));
+    let cluster =
+        top.table("cluster").and_then(|table| cluster::read(file, table, &in_scenarios_only, &mut Vec::new()));
     if cluster.is_none() && !top.has("cluster") {
         top.missing("cluster", "[cluster] with managers = 1 and workers = 2");
     }

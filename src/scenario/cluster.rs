@@ -151,9 +151,10 @@ impl Cluster {
 }
 
 /// Reads `[cluster]`. The hosts that come from CSV files are also added to `host_files`.
-pub(super) fn read(file: &File, table: Table, read: ReadFile, host_files: &mut Vec<HostFile>) -> Cluster {
+///
+/// Returns `None` after reporting an invalid count, so that it is not reported again for each host that is then missing.
+pub(super) fn read(file: &File, table: Table, read: ReadFile, host_files: &mut Vec<HostFile>) -> Option<Cluster> {
     let mut cluster = Cluster::default();
-    // An invalid count is reported once, and not again as a missing host.
     let mut invalid_count = false;
     for (key, prefix, role) in
         [("managers", 'm', HostRole::Manager), ("workers", 'w', HostRole::Worker), ("hosts", 'h', HostRole::Alone)]
@@ -213,7 +214,7 @@ pub(super) fn read(file: &File, table: Table, read: ReadFile, host_files: &mut V
         cluster.daemon = settings(file, daemon);
     }
     table.done();
-    cluster
+    (!invalid_count).then_some(cluster)
 }
 
 fn settings(file: &File, table: Table) -> DaemonSettings {

@@ -116,7 +116,10 @@ impl Appended<'_> {
     /// Sets the key, creating any missing tables on the way to it.
     pub(super) fn apply<'a>(&'a self, file: &File, top: &mut DeTable<'a>) {
         let parsed = DeTable::parse(&self.document).ok().filter(|table| table.get_ref().len() == 1);
-        let value = parsed.and_then(|table| table.get_ref().get("v").cloned()).unwrap_or_else(|| {
+        // `true` is also a command and a condition.
+        let is_text = self.setting.path.last().is_some_and(|key| key == "run" || key == "check");
+        let typed = parsed.and_then(|table| table.get_ref().get("v").cloned());
+        let value = typed.filter(|value| !(is_text && value.get_ref().is_bool())).unwrap_or_else(|| {
             Spanned::new(self.key.end + 1..self.document.len(), DeValue::String(self.setting.value.as_str().into()))
         });
         let mut path = self.setting.path.clone();
@@ -124,6 +127,10 @@ impl Appended<'_> {
             && top.get(vars::TABLE).is_some_and(|table| table.get_ref().get(name.as_str()).is_some())
         {
             path.insert(0, vars::TABLE.into());
+        }
+        // The entries of `[files]` are strings, so further dots belong to the file's name.
+        if path[0] == "files" && path.len() > 2 {
+            path = vec![path[0].clone(), path[1..].join(".")];
         }
         let first = self.entry(top, &path[0]);
         match path.windows(2).try_fold(first, |parent, pair| self.child(parent.get_mut(), &pair[0], &pair[1])) {

@@ -2,6 +2,7 @@
 //!
 //! It is independent of the scenario schema.
 
+use crate::encoding;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
 
@@ -80,10 +81,14 @@ impl<'a> File<'a> {
         for error in errors {
             let span = error.span().unwrap_or(0..0);
             let message = error.message().trim().replace('\n', "; ");
-            let problem = match message.split_once(", expected ") {
-                Some((problem, expected)) => Problem::new((span.start, span.end), format!("invalid TOML: {problem}"))
-                    .help(format!("expected {expected}")),
-                None => Problem::new((span.start, span.end), format!("invalid TOML: {message}")),
+            let invalid = |what: &str| Problem::new((span.start, span.end), format!("invalid TOML: {what}"));
+            let culprit = self.source.get(span.start..self.source.ceil_char_boundary(span.end + 1)).unwrap_or_default();
+            let problem = if let Some(space) = encoding::false_space(culprit) {
+                invalid(&space).help("replace it with an ordinary space")
+            } else if let Some((problem, expected)) = message.split_once(", expected ") {
+                invalid(problem).help(format!("expected {expected}"))
+            } else {
+                invalid(&message)
             };
             self.problem(problem);
         }

@@ -65,3 +65,19 @@ fn a_change_is_rehearsed_despite_a_service_that_fails_in_both_versions() {
         "{report:#}"
     );
 }
+
+#[test]
+fn an_error_names_a_no_break_space() {
+    let sandbox = crate::support::sandbox::Sandbox::empty("drill-no-break-space");
+    for stack in
+        ["services:\n  web:\n    image:\u{a0}nginx\n    init: true\n", "services:\n  web:\n\u{a0}   image: nginx\n"]
+    {
+        sandbox.write("stack.yml", stack);
+        let run = sandbox.run("drill stack.yml", "");
+        assert!(
+            run.status == Some(2) && run.stderr.contains("stack.yml:3") && run.stderr.contains("U+00A0"),
+            "{}",
+            run.stderr
+        );
+    }
+}

@@ -22,6 +22,28 @@ fn overrides_change_keys_and_keep_line_numbers() {
 }
 
 #[test]
+fn an_override_takes_a_file_name_with_a_dot_and_the_command_true() {
+    let plan = overridden(&["files.stack.yml=x.yml", "step.1.run=true"]).unwrap();
+    assert_eq!(plan.document()["files"]["stack.yml"].as_str(), Some("x.yml"));
+    assert_eq!(plan.document()["step"][0]["run"].as_str(), Some("true"));
+}
+
+#[test]
+fn an_invalid_count_of_hosts_is_the_only_problem() {
+    let errors = overridden(&["cluster.managers=100", "step.1.on=m1"]).unwrap_err();
+    let culprits = Vec::from_iter(errors.problems.iter().map(|it| &errors.source[it.span.0..it.span.1]));
+    assert_eq!(culprits, ["100"]);
+}
+
+#[test]
+fn a_no_break_space_is_named() {
+    for text in ["format\u{a0}= 1", "format =\u{a0}1", "\u{a0}format = 1", "format = 1\u{a0}", "name = 'a'\u{a0}"] {
+        let errors = Scenario::parse("test.toml", text).unwrap_err();
+        assert!(errors.problems[0].message.contains("U+00A0"), "{text:?}: {errors}");
+    }
+}
+
+#[test]
 fn an_error_in_an_override_points_at_it() {
     for (setting, culprit) in [
         ("cluster.wrokers=5", "cluster.wrokers"),
