@@ -116,6 +116,8 @@ type Ends = BTreeMap<(u32, Option<Arc<str>>), Vec<Time>>;
 
 /// The values that a stack file gives for a service, before interpolation, each with the keys that lead to it.
 pub(in crate::observe::why) type Settings = Vec<(Vec<String>, String)>;
+/// Those of each service in a file.
+pub(in crate::observe::why) type StackSettings = BTreeMap<String, Settings>;
 
 /// One swarm, as its rules see it.
 pub(in crate::observe::why) struct Context<'a> {
@@ -146,8 +148,8 @@ pub(in crate::observe::why) struct Context<'a> {
     pub(in crate::observe::why) recent_requests: OnceCell<Vec<Arc<RequestTrace>>>,
     /// The index of the command that last deployed each stack.
     pub(in crate::observe::why) last_deploys: Cache<String, Option<usize>>,
-    /// The settings of each service in a stack file, by the file's host and path. `None` unless the file is valid.
-    pub(in crate::observe::why) stack_files: Cache<(HostId, String), Option<Arc<BTreeMap<String, Settings>>>>,
+    /// By the file's host and path. `None` unless the file is valid.
+    pub(in crate::observe::why) stack_files: Cache<(HostId, String), Option<Arc<StackSettings>>>,
     running: Cache<ServiceKey, Vec<Endpoint>>,
     newest_nodes: BTreeMap<HostId, &'a Node>,
     ends: OnceCell<BTreeMap<Arc<str>, Ends>>,

@@ -139,7 +139,8 @@ fn drills_keep_their_findings_and_keys() {
     let sandbox = fixtures("drill");
     for (name, arguments) in [
         ("change", "drill/new.yml --from drill/old.yml"),
-        ("broken-update", "drill/old.yml --only broken-update-api"),
+        // That release verified a fix in every experiment, which `--only` does with `--patch`.
+        ("broken-update", "drill/old.yml --only broken-update-api --patch fixes.patch"),
         ("not-http", "drill/not-http.yml --only drain"),
     ] {
         let mut actual: Value =

@@ -161,7 +161,8 @@ fn drills_keep_their_verdicts_ignores_and_data_findings() {
     let sandbox = fixtures("drill");
     let files = "drill/facts.yml drill/no-facts.yml drill/ignored.yml drill/other.yml";
     let options = "--each --skip-incomplete --fail-on data,outage --only drain,cluster-reboot --seeds 1";
-    let result = sandbox.run(&format!("drill {files} {options} --json drill.json"), "");
+    // That release verified a fix in every experiment, which `--only` does with `--patch`.
+    let result = sandbox.run(&format!("drill {files} {options} --patch fixes.patch --json drill.json"), "");
     assert_eq!(result.status, Some(1), "{}", result.stderr);
     // Other findings depend on timing.
     let read = |file: &str| {

@@ -4,14 +4,13 @@ use super::update::is_same_spec;
 use crate::docker::compose::syntax::Tree;
 use crate::engine::Time;
 use crate::i18n::t;
-use crate::observe::why::base::context::Settings;
 use crate::observe::why::base::context::{Command, Context};
+use crate::observe::why::base::context::{Settings, StackSettings};
 use crate::observe::why::base::finding::{Finding, between, some_of};
 use crate::shell::{absolute, quote};
 use crate::swarm::daemon::tree::File;
 use crate::swarm::object::{Mode, Service};
 use crate::swarm::world::record::TraceEvent;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The label that names a service's stack.
@@ -72,11 +71,11 @@ impl<'a> Deploy<'a> {
     }
 
     /// The settings of each service in one of the files. `None` if it has been removed or made invalid since.
-    fn services_in(&self, path: &str) -> Option<Arc<BTreeMap<String, Settings>>> {
+    fn services_in(&self, path: &str) -> Option<Arc<StackSettings>> {
         self.cx.stack_files.get((self.command.host, absolute(self.command.dir, path)), || {
             let text = self.read(path)?;
             let tree = Tree::of_valid(&text)?;
-            let mut services: BTreeMap<String, Settings> = BTreeMap::new();
+            let mut services = StackSettings::new();
             tree.for_each_value(&mut |path, value| {
                 if let ["services", name, keys @ ..] = path {
                     let keys = keys.iter().map(|&key| key.to_owned()).collect();
