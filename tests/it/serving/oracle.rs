@@ -1,5 +1,19 @@
 //! Disrupts generated stacks under `curl`, and compares everything that judges their clients with its status codes.
 //!
+//! It makes these allowances:
+//!
+//! - A moment is checked 20 ms later if a container starts or exits while its requests are on their way.
+//! - `serving slowly` needs a late request now or 11 s later, when nginx tries a failed backend again.
+//! - With nginx's `resolver`, a sparse load and the summary may end an outage 5 s earlier, because it caches a
+//!   failed lookup.
+//! - Outages are not compared for a stack that redirects every request, because a load does not follow redirects.
+//! - Gaps under 1 s are no outage. A name changes the random draws, so renaming can move a gap across that
+//!   threshold.
+//! - `answer` is not compared while the verdict is `serving slowly`, and `partly serving` may name a service that
+//!   is down while no request fails.
+//! - The table is compared only if the stack serves at first. It needs no entry for an outage within the 1.5 s.
+//! - An outage of the proxy itself counts for both sites, and the times of several causes are added.
+//!
 //! `SWARMLAB_SERVING_CASES=FIRST..LAST` sets the seeds.
 
 mod layouts;
