@@ -341,6 +341,11 @@ impl Terminal {
             || matches!(self.process.as_ref(), Some(Process::Docker { machine, .. }) if machine.follows())
     }
 
+    /// When the running command began, if it is a `wait`.
+    pub(crate) fn waits_since(&self) -> Option<Time> {
+        self.running.as_deref().filter(|command| command.program() == "wait").map(CompletedCommand::started)
+    }
+
     /// The kind of input that the running command is prompting for, if any.
     pub fn asks(&self) -> Option<PromptKind> {
         match self.process.as_ref() {

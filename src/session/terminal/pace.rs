@@ -52,6 +52,14 @@ impl Pace {
         }
     }
 
+    /// The speed, in thousandths of real time, that [`Pace::Auto`] has reached when this much virtual time has passed.
+    pub(crate) fn auto_speed(passed: Duration) -> u32 {
+        // Each doubling also doubles the time that has passed.
+        let phases = passed.as_nanos() / (INITIAL_PHASE.as_nanos() * INITIAL_SPEED);
+        let doublings = phases.checked_ilog2().map_or(0, |log| log + 1);
+        (INITIAL_SPEED as u32 * 1_000) << doublings.min(MAX_DOUBLINGS)
+    }
+
     /// The virtual time that corresponds to `elapsed` real time, or `None` if there is no pacing. Streaming commands
     /// such as `docker events` do not `accelerate`.
     pub fn passed(self, elapsed: Duration, accelerate: bool) -> Option<Duration> {

@@ -38,21 +38,24 @@ impl Clock {
         Self { running, run_for_command: false, speed: NORMAL_SPEED, is_speed_chosen: false }
     }
 
-    /// The speed that is shown. `is_waiting` says that a command or the lesson needs time to pass.
-    fn shown_speed(&self, is_waiting: bool) -> u32 {
-        if is_waiting && !self.is_speed_chosen { self.speed.max(COMMAND_SPEED) } else { self.speed }
+    /// The speed that is shown, given the [one for what the lab waits for](Lab::waiting_speed).
+    fn shown_speed(&self, waiting_speed: Option<u32>) -> u32 {
+        match waiting_speed {
+            Some(speed) if !self.is_speed_chosen => self.speed.max(speed),
+            _ => self.speed,
+        }
     }
 
     /// Chooses the next speed above the one that is shown.
-    pub(super) fn speed_up(&mut self, is_waiting: bool) {
-        let shown = self.shown_speed(is_waiting);
+    pub(super) fn speed_up(&mut self, waiting_speed: Option<u32>) {
+        let shown = self.shown_speed(waiting_speed);
         self.speed = SPEEDS.into_iter().find(|speed| *speed > shown).unwrap_or(shown);
         self.is_speed_chosen = true;
     }
 
     /// Chooses the next speed below the one that is shown.
-    pub(super) fn slow_down(&mut self, is_waiting: bool) {
-        let shown = self.shown_speed(is_waiting);
+    pub(super) fn slow_down(&mut self, waiting_speed: Option<u32>) {
+        let shown = self.shown_speed(waiting_speed);
         self.speed = SPEEDS.into_iter().rfind(|speed| *speed < shown).unwrap_or(shown);
         self.is_speed_chosen = true;
     }
@@ -75,10 +78,10 @@ impl Clock {
         &self,
         labels: &Messages,
         is_past: bool,
-        is_waiting: bool,
+        waiting_speed: Option<u32>,
         is_busy: bool,
     ) -> (String, StyleRole) {
-        let is_paused = !self.running && !is_waiting;
+        let is_paused = !self.running && waiting_speed.is_none();
         let (state, style) = if is_past {
             (labels.past, StyleRole::Past)
         } else if is_paused {
@@ -91,7 +94,7 @@ impl Clock {
         if is_paused && !self.is_speed_chosen {
             return (state.to_owned(), style);
         }
-        let speed = Pace::Steady(self.shown_speed(is_waiting)).to_string();
+        let speed = Pace::Steady(self.shown_speed(waiting_speed)).to_string();
         let speed = if speed.contains('.') { speed.replace("00x", "x") } else { speed };
         (format!("{state} {speed}"), style)
     }
@@ -128,7 +131,18 @@ impl Lab {
 
     /// The speed in use, or while paused the one at which time will run.
     pub(crate) fn shown_speed(&self) -> u32 {
-        self.clock.shown_speed(self.is_waiting())
+        self.clock.shown_speed(self.waiting_speed())
+    }
+
+    /// The default speed while a command or the lesson needs time to pass. A long `wait` accelerates, unlike a command
+    /// during which the user may type a fault.
+    pub(super) fn waiting_speed(&self) -> Option<u32> {
+        if !self.is_waiting() {
+            return None;
+        }
+        let session = self.timeline.present();
+        let Some(since) = session.terminals()[self.terminal.0].waits_since() else { return Some(COMMAND_SPEED) };
+        Some(Pace::auto_speed(session.world().now() - since).min(SPEEDS[SPEEDS.len() - 1]))
     }
 
     /// Whether a command or the lesson needs time to pass, even while paused.

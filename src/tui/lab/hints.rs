@@ -27,7 +27,7 @@ impl Lab {
         let clock = if self.timeline.looks_live {
             (self.labels.runs.to_owned(), StyleRole::Good)
         } else {
-            self.clock.label(self.labels, is_past, self.is_waiting(), self.is_command_running())
+            self.clock.label(self.labels, is_past, self.waiting_speed(), self.is_command_running())
         };
         Status { clock, time: format!("t={}", cx.time(self.views.snapshot.at)), details, hints: self.hints(layout) }
     }

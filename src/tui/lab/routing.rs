@@ -179,8 +179,8 @@ impl Lab {
                 self.clock.toggle(self.is_waiting());
                 self.lesson.iter_mut().for_each(LessonPane::stop_waiting);
             }
-            Action::Slower => self.clock.slow_down(self.is_waiting()),
-            Action::Faster => self.clock.speed_up(self.is_waiting()),
+            Action::Slower => self.clock.slow_down(self.waiting_speed()),
+            Action::Faster => self.clock.speed_up(self.waiting_speed()),
             Action::StepBack => self.step(true),
             Action::StepOn => self.step(false),
             Action::TurnBack => self.seek_key_event(true),

@@ -285,6 +285,21 @@ fn a_lab_that_an_earlier_release_saved_has_captions() {
 }
 
 #[test]
+fn a_long_wait_accelerates_unless_the_user_has_chosen_a_speed() {
+    let passed_in_15_seconds = |keys: &str| {
+        let mut lab = super::lab((80, 24));
+        press(&mut lab, keys);
+        let start = lab.timeline().now();
+        for _ in 0..150 {
+            lab.advance(std::time::Duration::from_millis(100), &|| true);
+        }
+        lab.timeline().now() - start
+    };
+    assert!(passed_in_15_seconds("w a i t space 1 h enter") >= Duration::from_hours(1));
+    assert!(passed_in_15_seconds("esc ] i w a i t space 1 h enter") <= Duration::from_minutes(1));
+}
+
+#[test]
 fn only_this_lab_has_captions_and_opens_at_double_speed() {
     assert_eq!(Ui::open(json!("sandbox"), "en", (80, 24)).picture()["caption"], Value::Null);
     for (key, speed) in [("[", 1_000), ("]", 3_000)] {
