@@ -47,12 +47,14 @@ const SNAPSHOT_SPACING: u64 = 512;
 const CHECKPOINT_BUDGET: usize = 160 << 20;
 
 /// A session with its history and branches.
+///
+/// The optional sessions are boxed, because an unoptimised build reserves stack space for every move of a timeline.
 #[derive(Clone, Debug)]
 pub struct Timeline {
     /// The present.
     head: Session,
     /// The past state being viewed, if any.
-    view: Option<Session>,
+    view: Option<Box<Session>>,
     /// See [`Self::past_shell`].
     past_shell: Option<Terminal>,
     checkpoints: Checkpoints<Session>,
@@ -60,7 +62,7 @@ pub struct Timeline {
     /// The position at which the next checkpoint is due.
     next_checkpoint: u64,
     /// The latest snapshot taken close to a seek target.
-    nearby_snapshot: Option<Session>,
+    nearby_snapshot: Option<Box<Session>>,
     /// When the present left an earlier history, if it did.
     forked_at: Option<Time>,
     branches: Vec<Branch>,
@@ -240,7 +242,7 @@ impl Timeline {
 
     /// The session being viewed: the present or a past state.
     pub fn session(&self) -> &Session {
-        self.view.as_ref().unwrap_or(&self.head)
+        self.view.as_deref().unwrap_or(&self.head)
     }
 
     /// The session at the present.
@@ -413,7 +415,7 @@ impl Timeline {
         let Some(subject_time) = self.session().replay_start_for(list) else { return };
         let before = subject_time - Duration::from_nanos(1);
         let Some(past) = self.checkpoints.nearest_time(before) else { return };
-        self.view.as_mut().unwrap_or(&mut self.head).keep_replay_base(past);
+        self.view.as_deref_mut().unwrap_or(&mut self.head).keep_replay_base(past);
     }
 
     /// Runs until `until`. While the past is being viewed, replays the recorded history instead.

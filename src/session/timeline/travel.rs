@@ -117,7 +117,7 @@ impl Timeline {
         let mut session = nearest.unwrap_or_else(|| self.earliest());
         self.replay_until(&script, &mut session, time)?;
         session.marks = self.head.marks.clone();
-        self.view = Some(session);
+        self.view = Some(Box::new(session));
         Ok(())
     }
 
@@ -180,7 +180,7 @@ impl Timeline {
             probe.world.env.kernel.advance_to(previous);
             probe.discard_output();
             probe.marks = self.head.marks.clone();
-            self.view = Some(probe);
+            self.view = Some(Box::new(probe));
             return Ok(());
         }
         self.seek_position(before)?;
@@ -252,7 +252,7 @@ impl Timeline {
             return Ok(());
         }
         let script = self.script();
-        let viewed = self.view.as_ref().filter(|view| view.world.now() < at);
+        let viewed = self.view.as_deref().filter(|view| view.world.now() < at);
         let candidates = self.checkpoints.nearest_time(at - Duration::from_nanos(1)).into_iter().chain(viewed);
         let nearest = candidates.max_by_key(|session| session.position()).cloned();
         let mut session = nearest.unwrap_or_else(|| self.earliest());
@@ -267,7 +267,7 @@ impl Timeline {
         }
         session.discard_output();
         session.marks = self.head.marks.clone();
-        self.view = (session.position() < self.head.position()).then_some(session);
+        self.view = (session.position() < self.head.position()).then(|| Box::new(session));
         Ok(())
     }
 
@@ -323,7 +323,7 @@ impl Timeline {
 
     pub(super) fn nearest(&self, position: u64) -> Session {
         let checkpoint = self.checkpoints.nearest(position);
-        let near = self.nearby_snapshot.as_ref().filter(|near| near.position() <= position);
+        let near = self.nearby_snapshot.as_deref().filter(|near| near.position() <= position);
         let nearest = checkpoint.into_iter().chain(near).max_by_key(|session| session.position());
         nearest.cloned().unwrap_or_else(|| self.earliest())
     }
@@ -336,7 +336,7 @@ impl Timeline {
         if close
             && self.nearby_snapshot.as_ref().is_none_or(|near| near.position().abs_diff(position) >= SNAPSHOT_SPACING)
         {
-            self.nearby_snapshot = Some(session.clone());
+            self.nearby_snapshot = Some(Box::new(session.clone()));
         }
     }
 
@@ -352,7 +352,7 @@ impl Timeline {
         }
         session.discard_output();
         session.marks = self.head.marks.clone();
-        self.view = (session.position() < self.head.position()).then_some(session);
+        self.view = (session.position() < self.head.position()).then(|| Box::new(session));
         Ok(())
     }
 
@@ -405,7 +405,7 @@ impl Timeline {
             self.seek_present();
         }
         let head = match self.view.take() {
-            Some(past) => std::mem::replace(&mut self.head, past),
+            Some(past) => std::mem::replace(&mut self.head, *past),
             None => self.head.clone(),
         };
         // Replaying its own inputs has not made them someone else's.
