@@ -109,13 +109,10 @@ pub(super) fn finding(id: &'static str, service: &Service, failing: &[&RouteChec
     Some(Finding::new(id, service, message).with_hint(key, advice))
 }
 
-fn running_containers(world: &World) -> impl Iterator<Item = &Container> {
-    world.hosts().iter().flat_map(|host| host.engine.containers.values()).filter(|container| container.runs())
-}
-
 /// One of a service's containers.
 pub(super) fn running_container<'a>(world: &'a World, service: &Service) -> Option<&'a Container> {
-    running_containers(world).find(|it| it.task().is_some_and(|task| *task.service_name == service.spec.name))
+    let mut running = world.running_containers().map(|(_, container)| container);
+    running.find(|it| it.task().is_some_and(|task| *task.service_name == service.spec.name))
 }
 
 fn await_poll(session: &mut Session) {
@@ -125,7 +122,7 @@ fn await_poll(session: &mut Session) {
 /// Checks some services of a stack that has been deployed and left alone.
 pub(super) fn check_deployment(session: &mut Session, stack: &[Service], services: &[&Service]) -> Vec<RouteCheck> {
     let mut checks = check_settled(session, stack, services);
-    if running_containers(session.world()).filter_map(Container::proxy).any(Proxy::guesses_networks) {
+    if session.world().running_containers().filter_map(|(_, it)| it.proxy()).any(Proxy::guesses_networks) {
         for _ in 0..RANDOM_POLLS {
             if checks.iter().any(RouteCheck::fails) {
                 break;
@@ -147,7 +144,7 @@ pub(super) fn check_settled(session: &mut Session, stack: &[Service], services: 
         if polls == LASTING_POLLS || !checks.iter().any(|check| check.fails() || check.is_refused) {
             return checks;
         }
-        let is_warming_up = running_containers(world).any(|container| container.is_warming_up(world.now()));
+        let is_warming_up = world.running_containers().any(|(_, container)| container.is_warming_up(world.now()));
         if !is_warming_up || world.now() > limit || session.broken().is_some() {
             polls += 1;
         }

@@ -32,7 +32,7 @@ pub(crate) fn summary_text(world: &World) -> Text {
     let raft = view.raft();
     let leader = if raft.leader.is_empty() { t!(look_no_leader) } else { t!(look_leader, host = raft.leader) };
     let up = view.hosts().iter().filter(|host| host.daemon && !host.paused).count();
-    let containers = view.containers().iter().filter(|container| container.running).count();
+    let containers = world.running_containers().count();
     let mut lines = vec![
         t!(look_time, now = world.now(), events = world.env.kernel.handled()),
         t!(look_raft, term = raft.leaders_term(), quorum = raft.quorum, commit = raft.commit, leader),

@@ -65,10 +65,10 @@ use crate::swarm::api::Answer;
 use crate::swarm::api::Request;
 use crate::swarm::client::RequestId;
 use crate::swarm::component::{Ids, Outbox};
-use crate::swarm::daemon::EngineOutbox;
 use crate::swarm::daemon::image::Catalogue;
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::registry::Registry;
+use crate::swarm::daemon::{Container, EngineOutbox};
 use crate::swarm::filesystem::withheld::WithheldFiles;
 use crate::swarm::manager::context::Output;
 use crate::swarm::manager::steps::LatestStep;
@@ -336,6 +336,14 @@ impl World {
     /// All hosts, indexed by ID.
     pub fn hosts(&self) -> &[Arc<Host>] {
         &self.hosts
+    }
+
+    /// Every container that runs or is paused, with its host.
+    pub fn running_containers(&self) -> impl Iterator<Item = (&Host, &Container)> {
+        self.hosts.iter().flat_map(|host| {
+            let running = host.engine.containers.values().filter(|container| container.runs());
+            running.map(move |container| (&**host, container))
+        })
     }
 
     /// Returns the host with this ID.

@@ -98,7 +98,7 @@ impl Recorder {
         }
         if now >= self.next_task_sample && changed(Root::Containers) {
             self.next_task_sample = now + duration / TASK_SAMPLES;
-            self.count_tasks(&view);
+            self.count_tasks(world);
         }
         if self.requests.last().is_none_or(|(at, ..)| now > *at + duration / REQUEST_SAMPLES) {
             let requests = world.requests();
@@ -106,16 +106,20 @@ impl Recorder {
         }
     }
 
-    fn count_tasks(&mut self, view: &WorldView<'_>) {
+    /// Reads the containers in place, because the list of a view would also build every finished job's.
+    fn count_tasks(&mut self, world: &World) {
+        let mut running: BTreeMap<&str, usize> = BTreeMap::new();
+        for task in world.running_containers().filter_map(|(_, container)| container.task()) {
+            *running.entry(&task.service_name).or_default() += 1;
+        }
         let mut counts: BTreeMap<String, usize> = self.tasks.keys().map(|name| (name.clone(), 0)).collect();
-        for container in view.containers().iter().filter(|container| container.running && !container.service.is_empty())
-        {
-            let has_lane = counts.len() < SERVICE_LANES || counts.contains_key(&*container.service);
-            let name = if has_lane { &*container.service } else { "other services" };
-            *counts.entry(name.to_owned()).or_default() += 1;
+        for (service, count) in running {
+            let has_lane = counts.len() < SERVICE_LANES || counts.contains_key(service);
+            let name = if has_lane { service } else { "other services" };
+            *counts.entry(name.to_owned()).or_default() += count;
         }
         for (name, count) in counts {
-            self.tasks.entry(name).or_default().set(view.now(), count, format!("{count} running"));
+            self.tasks.entry(name).or_default().set(world.now(), count, format!("{count} running"));
         }
     }
 

@@ -8,7 +8,6 @@ use crate::net::HostId;
 use crate::observe::diagram::Inventory;
 use crate::observe::faults::{self, ActiveFault, FaultKind};
 use crate::observe::look::quality_text;
-use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::without_digest;
 use crate::swarm::object::Task;
 use crate::swarm::world::{DaemonState, Host, HostSpec, World};
@@ -185,14 +184,9 @@ impl<'a> Builder<'a> {
         self.add(Manage, &t!(diagram_add_host), command);
     }
 
-    fn running_containers(&self) -> impl Iterator<Item = (&'a Host, &'a Container)> + use<'a> {
-        let on_host = |host: &'a Host| host.engine.containers.values().map(move |container| (host, container));
-        self.world.hosts().iter().map(|host| &**host).flat_map(on_host).filter(|(_, container)| container.runs())
-    }
-
     fn task(&mut self, id: &str) {
         let has_id = |task: &Task| task.id.text() == id;
-        let found = self.running_containers().find(|(_, container)| match container.task() {
+        let found = self.world.running_containers().find(|(_, container)| match container.task() {
             Some(task) => has_id(task),
             None => container.id.text() == id,
         });
@@ -229,6 +223,7 @@ impl<'a> Builder<'a> {
         let is_newer = |other: &Task| other.key > task.key && other.name() == name;
         let is_replaced = state.is_some_and(|state| state.tasks.values().any(|other| is_newer(other)));
         let has_twin = self
+            .world
             .running_containers()
             .filter_map(|(_, container)| container.task())
             .any(|other| other.key != task.key && other.name() == name);

@@ -5,6 +5,7 @@ mod templates;
 use crate::support::sandbox::Sandbox;
 use crate::support::{ProcessOutput, program};
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::process::Stdio;
 
 /// The election misses its deadline with some seeds.
@@ -173,4 +174,27 @@ fn github_gets_annotations_and_a_step_summary() {
     );
     let ProcessOutput { stdout, stderr, .. } = command.args(["--json", "-"]).output().unwrap().into();
     assert!(serde_json::from_str::<Value>(&stdout).is_ok() && stderr.starts_with("::error"));
+}
+
+#[test]
+fn the_timeline_counts_running_tasks_and_leaves_out_exited_ones() {
+    let sandbox = Sandbox::empty("ci-task-lanes");
+    let services =
+        (1..=7).map(|n| format!("{{ at = '20s', run = 'docker service create -d --name s{n} --replicas {n} nginx' }}"));
+    let scenario = format!(
+        "format = 1\nname = 'lanes'\nduration = '2m'\ncluster.managers = 1\n\
+         step = [{}, {{ at = '1m', run = 'docker service update -d --force s1' }}]\n\
+         workload = [{{ name = 'j', kind = 'job', count = 1, lifetime = '5s' }}]\n",
+        Vec::from_iter(services).join(", ")
+    );
+    sandbox.write("s.toml", &scenario);
+    sandbox.ok("run s.toml --report r.html", "");
+    let page = sandbox.read("r.html");
+    let lanes = page.split("Tasks of ").skip(1).map(|rest| {
+        let (name, rest) = rest.split_once(" actually running (peak ").unwrap();
+        (name, rest.split_once(')').unwrap().0.parse::<usize>().unwrap())
+    });
+    let lanes = BTreeMap::from_iter(lanes);
+    assert_eq!(lanes.len(), 7, "six services have a lane, and the rest share one: {lanes:?}");
+    assert_eq!(lanes.values().sum::<usize>(), 1 + (1..=7).sum::<usize>(), "{lanes:?}");
 }

@@ -200,8 +200,8 @@ pub(in crate::observe::why::chain) fn service_summary(history: &History<'_>, nam
             text.detail(t!(why_job_replaces_later));
         }
     }
-    let containers = view.containers();
-    let actual = containers.iter().filter(|container| *container.service == *name && container.running).count() as u64;
+    let running = world.running_containers().filter_map(|(_, container)| container.task());
+    let actual = running.filter(|task| *task.service_name == *name).count() as u64;
     if actual != counts.running_tasks {
         let uncounted = uncounted_containers(world, &manager.state, service);
         let uncounted = (!uncounted.is_empty()).then(|| t!(why_uncounted_containers, containers = list(&uncounted)));
