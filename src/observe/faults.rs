@@ -42,7 +42,7 @@ impl FaultKind {
 }
 
 /// Identifies a fault for as long as it is in force.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum FaultId {
     Host(FaultKind, HostId),
     Links(FaultKind, LinkSet),

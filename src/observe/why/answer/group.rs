@@ -5,14 +5,19 @@ use crate::observe::why::assessment::{Assessment, Entry, Topic};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Level, argument, message_id};
 
-/// Extends an entry to the other hosts that have its fault.
-pub(super) fn with_other_hosts(cx: &Context<'_>, assessment: &Assessment, entry: &Entry) -> Entry {
+/// The entries that can join a group.
+pub(super) fn node_entries(assessment: &Assessment) -> Vec<&Entry> {
+    assessment.entries.iter().filter(|entry| entry.topic == Topic::Node).collect()
+}
+
+/// Extends an entry to the other hosts that have its fault, among the [`node_entries`].
+pub(super) fn with_other_hosts(cx: &Context<'_>, nodes: &[&Entry], entry: &Entry) -> Entry {
     let mut group = entry.clone();
     if !cx.world.env.rules.why_answers_in_full {
         return group;
     }
     let finding = &mut group.finding;
-    for other in assessment.entries.iter().filter(|other| is_alike(entry, other)) {
+    for other in nodes.iter().filter(|other| is_alike(entry, other)) {
         let Some(host) = cx.world.host_named(&other.subject) else { continue };
         let names_hosts = finding.advice.as_ref().is_some_and(|advice| message_id(advice) == "next_data_first");
         if entry.topic == Topic::Quorum && !cx.votes(cx.world.host(host)) && !names_hosts {
@@ -35,7 +40,7 @@ pub(super) fn with_other_hosts(cx: &Context<'_>, assessment: &Assessment, entry:
 fn is_alike(first: &Entry, other: &Entry) -> bool {
     let (Text::Message(id, arguments), cause) = (&first.finding.cause, &other.finding.cause) else { return false };
     let is_as_harmful = (first.level >= Level::AtRisk) == (other.level >= Level::AtRisk);
-    if other.topic != Topic::Node || !is_as_harmful || *cause == first.finding.cause {
+    if !is_as_harmful || *cause == first.finding.cause {
         return false;
     }
     if first.finding.is("cause_managers_off") {

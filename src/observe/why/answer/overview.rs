@@ -9,7 +9,7 @@ use crate::observe::why::assessment::part::Part;
 use crate::observe::why::assessment::{Assessment, Entry, Tone, Topic, Verdict};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::{Explanation, Line};
-use crate::observe::why::base::finding::{Alternative, Finding, Level, Severity, message_id};
+use crate::observe::why::base::finding::{Alternative, CauseSet, Finding, Level, Severity, message_id};
 use crate::observe::why::base::partition::prompt_advice;
 use crate::observe::why::rules::cluster::forced;
 use crate::observe::why::trials::repair::{self, Advised};
@@ -58,7 +58,7 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
 
 /// The verdicts, the cause that the trials have chosen, and the others.
 fn with_causes(cx: &Context<'_>, assessment: &Assessment, mut out: Explanation, first: &Entry) -> Explanation {
-    let first = group::with_other_hosts(cx, assessment, first);
+    let first = group::with_other_hosts(cx, &group::node_entries(assessment), first);
     let advised = advised(cx, assessment, &first);
     let mut entries = [&first].into_iter().chain(&assessment.ranked).chain(&assessment.probed);
     let entry = entries.find(|entry| entry.finding.cause == advised.finding.cause).unwrap_or(&first);
@@ -196,10 +196,14 @@ fn other_causes(cx: &Context<'_>, assessment: &Assessment, advised: &Advised) ->
         // Nothing else would mention that service, because it does no harm.
         is_cause || entry.finding.is("cause_awaits_replica")
     });
-    let groups = entries.map(|entry| group::with_other_hosts(cx, assessment, entry));
+    let nodes = group::node_entries(assessment);
+    let groups = entries.map(|entry| group::with_other_hosts(cx, &nodes, entry));
     let unranked = advised.others.iter().map(|other| (other.clone(), other.summary()));
+    let mut named = CauseSet::default();
+    named.insert(&advised.finding);
     for (finding, text) in groups.map(|entry| (entry.finding.clone(), reference(&entry))).chain(unranked) {
-        if !listed.iter().map(|(other, _)| other).chain([&advised.finding]).any(|other| other.has_cause_of(&finding)) {
+        if !named.has_cause_of(&finding) {
+            named.insert(&finding);
             listed.push((finding, text));
         }
     }
@@ -212,13 +216,13 @@ fn down_nodes(cx: &Context<'_>, assessment: &Assessment) -> Vec<Text> {
         return Vec::new();
     }
     let mut listed: Vec<Entry> = Vec::new();
+    let nodes = group::node_entries(assessment);
     for node in cx.nodes().filter(|node| node.status.state == NodeState::Down) {
-        let mut own =
-            assessment.entries.iter().filter(|it| it.topic == Topic::Node && it.subject == cx.name(node.host));
+        let mut own = nodes.iter().filter(|it| it.subject == cx.name(node.host));
         if let Some(entry) = own.find(|entry| entry.finding.severity < Severity::Note)
             && !listed.iter().any(|other| other.finding.has_cause_of(&entry.finding))
         {
-            listed.push(group::with_other_hosts(cx, assessment, entry));
+            listed.push(group::with_other_hosts(cx, &nodes, entry));
         }
     }
     listed.iter().map(reference).collect()

@@ -6,6 +6,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
 use crate::swarm::object::Service;
+use std::collections::BTreeSet;
 
 /// Maximum number of characters that are quoted from a line.
 const MAX_QUOTED: usize = 300;
@@ -228,9 +229,12 @@ impl Finding {
 
     /// Whether two findings have one cause.
     pub(in crate::observe::why) fn has_cause_of(&self, other: &Self) -> bool {
-        self.cause == other.cause
-            || self.other_hosts.iter().any(|(_, cause)| *cause == other.cause)
-            || self.faults.iter().any(|fault| other.faults.contains(fault))
+        self.causes().any(|cause| *cause == other.cause) || self.faults.iter().any(|fault| other.faults.contains(fault))
+    }
+
+    /// Its own cause, and that of each other host that it names.
+    fn causes(&self) -> impl Iterator<Item = &Text> {
+        [&self.cause].into_iter().chain(self.other_hosts.iter().map(|(_, cause)| cause))
     }
 
     /// Marks a deliberate setting. `inspect` replaces the command, which would undo it.
@@ -315,6 +319,24 @@ pub(in crate::observe::why) fn message_id(text: &Text) -> &'static str {
 pub(in crate::observe::why) fn argument<'t>(text: &'t Text, name: &str) -> Option<&'t Text> {
     let Text::Message(_, arguments) = text else { return None };
     arguments.iter().find(|(other, _)| *other == name).map(|(_, value)| value)
+}
+
+/// Asks [`Finding::has_cause_of`] of many findings at once.
+#[derive(Default)]
+pub(in crate::observe::why) struct CauseSet {
+    causes: BTreeSet<Text>,
+    faults: BTreeSet<FaultId>,
+}
+
+impl CauseSet {
+    pub(in crate::observe::why) fn insert(&mut self, finding: &Finding) {
+        self.causes.extend(finding.causes().cloned());
+        self.faults.extend(finding.faults.iter().cloned());
+    }
+
+    pub(in crate::observe::why) fn has_cause_of(&self, other: &Finding) -> bool {
+        self.causes.contains(&other.cause) || other.faults.iter().any(|fault| self.faults.contains(fault))
+    }
 }
 
 /// The text after `start`, up to `end` or the end of the line.
