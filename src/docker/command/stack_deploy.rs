@@ -12,7 +12,7 @@ use crate::swarm::api::{
     ConfigReference, FileKind, FileTarget, Filters, Request, Response, SecretReference, Service, ServiceSpec,
 };
 use serde_json::{Map, Value};
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 /// Value of `--resolve-image`: when to query the registry for an image's digest.
@@ -53,7 +53,10 @@ pub fn deploy(context: &mut Context) -> Result<Finish, Stop> {
     context.once(|context| deploy_files(context, FileKind::Secret, name, &project))?;
     context.once(|context| deploy_files(context, FileKind::Config, name, &project))?;
     let specs = specs(context, name, &project)?;
-    let existing = context.once(|context| Ok(stack::services_of(context, name)??))?;
+    let existing = context.once(|context| {
+        let services = stack::services_of(context, name)??;
+        Ok(BTreeMap::from_iter(services.into_iter().map(|service| (service.spec.name.clone(), service))))
+    })?;
     super::distribution::forward_credentials(context)?;
     let ids = context.map(&specs, |context, spec, _| deploy_service(context, spec.clone(), &existing, resolve))?;
     let mut waits = VecDeque::new();
@@ -145,8 +148,10 @@ fn deploy_files(context: &mut Context, kind: FileKind, name: &str, project: &Pro
 
 /// Builds the service specs, sorted by name, and reports the ports that they expose.
 fn specs(context: &mut Context, name: &str, project: &Project) -> Result<Arc<Vec<ServiceSpec>>, Stop> {
-    let services = Vec::from_iter(&project.services);
-    let specs = context.map(&services, |context, &(key, service), _| {
+    // The command reruns after each response, so whatever takes time for each service is done once.
+    let keys = context.once(|_| Ok(Vec::from_iter(project.services.keys().cloned())))?;
+    let specs = context.map(&keys, |context, key, _| {
+        let service = &project.services[key];
         let service_error = |error: String| Stop::Failed(format!("service {key}: {error}"));
         let secrets = resolve_files(context, FileKind::Secret, name, (key, service), project)?;
         let secrets = secrets.into_iter().map(|(id, name, file)| SecretReference { file, id, name }).collect();
@@ -155,7 +160,7 @@ fn specs(context: &mut Context, name: &str, project: &Project) -> Result<Arc<Vec
         convert::service(name, key, service, project, secrets, configs).map_err(service_error)
     })?;
     context.once(|context| {
-        for (key, service) in &services {
+        for (key, service) in &project.services {
             context.exposed.push(ExposedPorts::of(convert::scoped(name, key), service));
         }
         Ok(())
@@ -194,12 +199,12 @@ fn resolve_files(
 fn deploy_service(
     context: &mut Context,
     mut spec: ServiceSpec,
-    existing: &[Service],
+    existing: &BTreeMap<String, Service>,
     resolve: ResolveImage,
 ) -> Result<String, Stop> {
     let name = spec.name.clone();
     let image = spec.task_template.container_spec.image.clone();
-    let Some(service) = existing.iter().find(|service| service.spec.name == name) else {
+    let Some(service) = existing.get(&name) else {
         context.out(format!("Creating service {name}\n"));
         spec.task_template_mut().container_spec.image = format::with_default_tag(&image);
         let request = Request::ServiceCreate { spec: Box::new(spec), query_registry: resolve != ResolveImage::Never };

@@ -196,8 +196,8 @@ impl Session {
         // Without a leader, any manager's copy of the store still has the ports.
         let leader = WorldView(&self.world).leader().map(|(_, leader)| &*leader.state);
         let others = self.world.manager_hosts().filter_map(|host| Some(&*host.manager.as_ref()?.state));
-        let (state, service): (&State, _) = (leader.into_iter().chain(others))
-            .find_map(|state| Some((state, state.services.values().find(|other| &*other.spec.name == service)?)))?;
+        let (state, service): (&State, _) =
+            (leader.into_iter().chain(others)).find_map(|state| Some((state, state.service_named(service)?)))?;
         let ports = service.endpoint.ports.iter().flat_map(|ports| ports.iter());
         let ports: Vec<_> = ports.filter(|port| port.published != 0 && port.protocol.as_str() == "tcp").collect();
         let reaches_it = |job: &&Job| {

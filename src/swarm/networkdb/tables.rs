@@ -22,7 +22,7 @@ const FIRST_MARK: u32 = 256;
 pub(crate) struct Tables {
     owners: store::Table<Owner, Arc<Rows>>,
     /// Balancers without their backend lists, by ascending mark, each with its number of backends.
-    services: Vec<(Balancer, u32)>,
+    services: Vec<(Arc<Balancer>, u32)>,
     /// The service and mark of each of those balancers.
     marks: BTreeSet<(ServiceKey, u32)>,
     /// The published ports that most recently lost their last backend, and when.
@@ -241,7 +241,7 @@ impl Tables {
             self.stale_names.extend(names.map(|name| (name.clone(), vip)));
         }
         if !balancer.ports.is_empty() {
-            self.closing = vec![(balancer.ports, now)];
+            self.closing = vec![(balancer.ports.clone(), now)];
         }
     }
 
@@ -257,12 +257,12 @@ impl Tables {
         *marks += 1;
         self.frontends.take();
         self.marks.insert((service.0, mark));
-        self.services.push((Balancer::new(service, record, mark), 1));
+        self.services.push((Arc::new(Balancer::new(service, record, mark)), 1));
         Some(mark)
     }
 
     /// Removes and returns the balancer if this was its last backend.
-    fn discount_backend(&mut self, mark: Option<u32>) -> Option<Balancer> {
+    fn discount_backend(&mut self, mark: Option<u32>) -> Option<Arc<Balancer>> {
         let at = self.position(mark?)?;
         self.services[at].1 -= 1;
         let balancer = (self.services[at].1 == 0).then(|| self.services.remove(at).0)?;
@@ -316,7 +316,7 @@ impl Tables {
 
     /// The balancers without their backends, the newest last.
     pub(super) fn services(&self) -> impl DoubleEndedIterator<Item = &Balancer> + ExactSizeIterator {
-        self.services.iter().map(|(balancer, _)| balancer)
+        self.services.iter().map(|(balancer, _)| &**balancer)
     }
 
     /// Whether it has never held a record.
