@@ -35,6 +35,8 @@ pub struct Guide {
     /// The inputs at that position.
     inputs: Arc<[Entry]>,
     seed: u64,
+    /// Nobody reads a rehearsal's recording, so it does not keep the commands that it discards.
+    is_rehearsal: bool,
 }
 
 /// Timeout for the commands of a fault.
@@ -108,6 +110,7 @@ impl Guide {
                 last_position: from,
                 inputs,
                 seed: config.seed.0,
+                is_rehearsal: false,
             },
         ))
     }
@@ -126,6 +129,7 @@ impl Guide {
             last_position: timeline.present().position(),
             inputs: timeline.present().inputs().into(),
             seed: timeline.recording().start.seed.0,
+            is_rehearsal: false,
         })
     }
 
@@ -143,6 +147,7 @@ impl Guide {
             last_position: position,
             inputs,
             seed: session.recording().start.seed.0,
+            is_rehearsal: false,
         }
     }
 
@@ -366,6 +371,11 @@ impl Guide {
     pub fn solution(&mut self, timeline: &mut Timeline) {
         self.record_note(timeline, &Directive::Solution);
         self.declare_challenge(timeline);
+    }
+
+    /// A guide for a copy of the timeline, which is then thrown away.
+    pub(super) fn for_rehearsal(&self) -> Self {
+        Self { is_rehearsal: true, ..self.clone() }
     }
 
     /// A guide for a new timeline that starts at the present of this one.

@@ -33,9 +33,14 @@ impl Player {
         Self { timeline: Timeline::new(timeline.present().clone()), guide: guide.without_history() }
     }
 
+    /// A copy of the lesson that can go back.
+    pub(super) fn with_history(guide: &Guide, timeline: &Timeline) -> Self {
+        Self { timeline: timeline.clone(), guide: guide.for_rehearsal() }
+    }
+
     /// A copy of the lesson after `again`.
     pub(super) fn restarted(guide: &Guide, timeline: &Timeline) -> Option<Self> {
-        let mut player = Self { timeline: timeline.clone(), guide: guide.clone() };
+        let mut player = Self::with_history(guide, timeline);
         player.restart()?;
         Some(player)
     }

@@ -52,7 +52,7 @@ fn may_spoil(guide: &Guide, session: &Session, index: usize) -> bool {
 /// Whether the solutions up to the step `last` work if the student does nothing from the input `index` until `until`.
 /// The same time passes as in the real run, so that its effects are not blamed on a line.
 fn works_without(guide: &Guide, timeline: &Timeline, index: usize, until: Time, last: usize) -> bool {
-    let mut player = Player { timeline: timeline.clone(), guide: guide.clone() };
+    let mut player = Player::with_history(guide, timeline);
     if player.guide.rewind_to_input(&mut player.timeline, index).is_err() {
         return false;
     }

@@ -69,7 +69,7 @@ fn way_back(guide: &Guide, timeline: &Timeline) -> Option<Way> {
     if let Ok(lines) = Player::restarted(guide, timeline)?.solve_through(current) {
         return Some(Way::Again(lines));
     }
-    let mut player = Player { timeline: timeline.clone(), guide: guide.clone() };
+    let mut player = Player::with_history(guide, timeline);
     // From the first step, `back` also reverts what was typed during the introduction.
     for times in 1..=current + 1 {
         player.guide.back(&mut player.timeline).ok()?;

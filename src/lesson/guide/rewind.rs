@@ -135,9 +135,11 @@ impl Guide {
 
     /// Records the commands of a discarded history, its graded answers, and the help that the student saw in it.
     pub(super) fn record_discarded(&mut self, timeline: &mut Timeline, inputs: &[Entry], abandoned: &Flow) {
-        let kept = inputs.iter().zip(timeline.present().inputs()).take_while(|(old, new)| old == new).count();
-        for note in abandoned::notes(&abandoned.lesson, inputs, kept, self.teacher) {
-            self.record_note(timeline, &note);
+        if !self.is_rehearsal {
+            let kept = inputs.iter().zip(timeline.present().inputs()).take_while(|(old, new)| old == new).count();
+            for note in abandoned::notes(&abandoned.lesson, inputs, kept, self.teacher) {
+                self.record_note(timeline, &note);
+            }
         }
         for (prediction, first) in &abandoned.first_answers {
             if !self.flow.first_answers.contains_key(prediction) {
