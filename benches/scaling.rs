@@ -3,7 +3,8 @@
 //! `SIZE` in a scenario stands for the number of objects. Ten times the size should take about ten times the
 //! instructions, beyond those of a run of size 1. A comment `# superlinear:` with a reason exempts a scenario at the full
 //! sizes, and `# explained` adds the commands that explain its run. The scripts in `benches/sessions` drive the binary
-//! themselves. It needs Valgrind. Set `SWARMLAB_BENCH_BINARY` to measure another build.
+//! themselves, and an exempt one keeps its small sizes. It needs Valgrind. Set `SWARMLAB_BENCH_BINARY` to measure
+//! another build.
 //!
 //! It also compares the cost of the requests in two variants of each scenario in `benches/requests`.
 //!
@@ -148,10 +149,12 @@ fn main() -> ExitCode {
             }
         }
     }
-    let sizes = if is_small { SMALL_SESSION_SIZES } else { SESSION_SIZES };
-    println!("\n{:24} {:>12} {:>12} {:>6}", "sessions", sizes[1], sizes[2], "ratio");
+    println!("\n{:24} {:>12} {:>12} {:>6}", "sessions", "small", "large", "ratio");
     for (name, script) in files("sessions").into_iter().filter(|(name, _)| is_selected(name, &filters)) {
-        check(&name, growth(&name, sizes, |size| session_instructions(&name, &script, size)), MAX_SESSION_RATIO);
+        let is_exempt = std::fs::read_to_string(&script).expect("the script can be read").contains("# superlinear:");
+        let sizes = if is_small || is_exempt { SMALL_SESSION_SIZES } else { SESSION_SIZES };
+        let label = format!("{name} ({}, {})", sizes[1], sizes[2]);
+        check(&name, growth(&label, sizes, |size| session_instructions(&name, &script, size)), MAX_SESSION_RATIO);
     }
     println!("\n{:24} {:>12} {:>12} {:>6}", "a minute of traffic", "plain", "variant", "ratio");
     for (name, variants, limit) in REQUEST_CASES.into_iter().filter(|(name, ..)| is_selected(name, &filters)) {

@@ -1,5 +1,6 @@
 #!/bin/sh
 # A drill of Traefik with SIZE applications behind it, and the verification of its fixes.
+# superlinear: each application has an experiment, and each experiment simulates all the applications.
 set -eu
 cat >stack.yml <<'END'
 services:
