@@ -7,8 +7,8 @@ use super::services::{ServiceIndex, ServiceTotals};
 use super::table::Table;
 use crate::raft::{ConfChangeKind, MemberId};
 use crate::swarm::object::{
-    Cluster, FileKey, FileKind, Id, Member, Network, NetworkKey, Node, NodeKey, Service, ServiceKey, StoredFile, Task,
-    TaskKey, TaskState,
+    Cluster, FileKey, FileKind, Id, Member, Network, NetworkKey, Node, NodeKey, Resources, Service, ServiceKey,
+    StoredFile, Task, TaskKey, TaskState,
 };
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -42,6 +42,7 @@ pub struct State {
     names: Arc<(Lookup<NetworkKey>, Lookup<FileKey>)>,
     tasks_of_service: Table<ServiceKey, Arc<ServiceTasks>>,
     tasks_of_node: Table<NodeKey, Arc<Vec<TaskKey>>>,
+    reserved_on_node: Table<NodeKey, Resources>,
 }
 
 /// A change to one object. A new object takes its key from [`Table::next_key`].
@@ -195,6 +196,30 @@ impl State {
         }
     }
 
+    fn index_reservation(&mut self, old: Option<&Task>, new: Option<&Task>) {
+        let held = |task: Option<&Task>| {
+            // A pending task holds no reservation, even if it has a node.
+            let task = task.filter(|task| (TaskState::Assigned..=TaskState::Running).contains(&task.status.state))?;
+            Some((task.node?, task.spec.reserved)).filter(|(_, reserved)| *reserved != Resources::default())
+        };
+        let (old, new) = (held(old), held(new));
+        if old == new {
+            return;
+        }
+        for (sign, held) in [(-1, old), (1, new)] {
+            let Some((node, reserved)) = held else { continue };
+            let mut sum = self.reserved_on(node);
+            sum.nano_cpus += sign * reserved.nano_cpus;
+            sum.memory_bytes += sign * reserved.memory_bytes;
+            self.reserved_on_node.put(node, sum);
+        }
+    }
+
+    /// The sum of the reservations that tasks hold on a node.
+    pub(crate) fn reserved_on(&self, node: NodeKey) -> Resources {
+        self.reserved_on_node.get(node).copied().unwrap_or_default()
+    }
+
     /// Tasks of a node, oldest first.
     pub fn tasks_of_node(&self, node: NodeKey) -> impl Iterator<Item = &Arc<Task>> {
         self.tasks_of_node.get(node).into_iter().flat_map(|keys| keys.iter()).filter_map(|&key| self.tasks.get(key))
@@ -273,6 +298,7 @@ impl State {
             Change::Task(task) => {
                 let old = self.tasks.get(task.key).cloned();
                 self.index_by_service(old.as_deref(), Some(task));
+                self.index_reservation(old.as_deref(), Some(task));
                 if let Some(node) = task.node
                     && old.as_ref().is_none_or(|old| old.node != task.node)
                 {
@@ -288,6 +314,7 @@ impl State {
                 let old = self.tasks.remove(*key);
                 if let Some(task) = &old {
                     self.index_by_service(Some(task), None);
+                    self.index_reservation(Some(task), None);
                     if let Some(node) = task.node {
                         index_remove(&mut self.tasks_of_node, node, *key);
                     }

@@ -325,18 +325,11 @@ impl Env {
             self.violate("tasks are assigned only to Ready nodes", detail);
             return;
         }
-        let mut free = (node.description.nano_cpus, node.description.memory_bytes);
         if task.spec.reserved == Default::default() {
             return;
         }
-        for other in state.tasks_of_node(node.key) {
-            // A pending task holds no reservation, even if it has a node.
-            if (TaskState::Assigned..=TaskState::Running).contains(&other.status.state) {
-                free.0 -= other.spec.reserved.nano_cpus;
-                free.1 -= other.spec.reserved.memory_bytes;
-            }
-        }
-        if free.0 < 0 || free.1 < 0 {
+        let reserved = state.reserved_on(node.key);
+        if reserved.nano_cpus > node.description.nano_cpus || reserved.memory_bytes > node.description.memory_bytes {
             let detail = format!("reservations on {} exceed its capacity", self.name(node.host));
             self.violate("reservations fit their node", detail);
         }

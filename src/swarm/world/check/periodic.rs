@@ -15,12 +15,15 @@ const EVENTS_PER_HOST: u64 = 200;
 const TIME_PER_HOST: Duration = Duration::from_secs(40);
 /// The least time between two such checks of the store, for each of its tasks. Finished jobs stay in the store.
 const TIME_PER_TASK: Duration = Duration::from_secs(4);
+/// Such a check reads at most this many tasks for each event since the last. An idle swarm still rotates its keys.
+const TASKS_PER_EVENT: u64 = 20;
 
 /// The timers of the periodic checks.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::swarm::world) struct Schedule {
     next_cluster_check: Time,
-    last_store_check: Option<Time>,
+    /// Its time, and the number of events until then.
+    last_store_check: Option<(Time, u64)>,
 }
 
 impl World {
@@ -37,8 +40,12 @@ impl World {
     #[cold]
     fn check_by_time(&mut self) {
         self.check_cluster();
-        let interval = TIME_PER_TASK * self.stored_tasks() as i64;
-        if self.env.check_schedule.last_store_check.is_none_or(|last| self.now() >= last + interval) {
+        let tasks = self.stored_tasks();
+        let is_due = |(time, events): (Time, u64)| {
+            self.now() >= time + TIME_PER_TASK * tasks as i64
+                && self.env.kernel.handled() >= events + tasks as u64 / TASKS_PER_EVENT
+        };
+        if self.env.check_schedule.last_store_check.is_none_or(is_due) {
             self.check_newest_store();
         }
     }
@@ -75,7 +82,7 @@ impl World {
 
     /// Checks the most recent store, and its leader's loops if they are idle.
     fn check_newest_store(&mut self) {
-        self.env.check_schedule.last_store_check = Some(self.now());
+        self.env.check_schedule.last_store_check = Some((self.now(), self.env.kernel.handled()));
         let managers = self.hosts.iter().filter_map(|host| Some((host, host.manager.as_ref()?)));
         let Some((host, manager)) = managers.max_by_key(|(_, manager)| manager.state.index) else { return };
         let state = manager.state.clone();
