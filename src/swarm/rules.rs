@@ -180,6 +180,8 @@ pub(crate) struct Rules {
     pub names_belong_to_balancers: bool,
     /// A node checks the dates of a rotation's new root, `docker cp` reads no secret, and a database needs to write.
     pub chains_and_mounts_are_checked: bool,
+    /// With shuffled ties, the scheduler draws no order for a large group of tasks that still fits nowhere.
+    pub large_groups_are_parked: bool,
 }
 
 impl Default for Rules {
@@ -273,6 +275,7 @@ impl Rules {
         registries_need_tls: true,
         names_belong_to_balancers: true,
         chains_and_mounts_are_checked: true,
+        large_groups_are_parked: true,
     };
 
     const MODEL_1_12: Self = Self::CURRENT.before_model_1_13();
@@ -388,6 +391,7 @@ impl Rules {
             registries_need_tls: false,
             names_belong_to_balancers: false,
             chains_and_mounts_are_checked: false,
+            large_groups_are_parked: false,
             ..self
         }
     }

@@ -51,6 +51,7 @@ pub use ties::Ties;
 
 use super::component::{LeaderTimer, Outbox, Writer};
 use super::object::{NodeKey, Task, TaskKey, TaskState};
+use super::rules::Rules;
 use super::store::{ChangeReason, Decision, Event, State, Transaction};
 use crate::engine::{Duration, Stream, Time};
 use filter::{Pipeline, no_suitable_node};
@@ -165,6 +166,10 @@ impl Scheduler {
 
     pub(crate) fn set_policy(&mut self, policy: Policy) {
         self.policy = policy;
+    }
+
+    pub(crate) fn set_rules(&mut self, rules: &Rules) {
+        self.queue.visits_large_groups = !rules.large_groups_are_parked;
     }
 
     pub(crate) fn take_score_errors(&mut self) -> Option<ScoreErrors> {
@@ -314,7 +319,7 @@ impl Scheduler {
         self.process_preassigned(tx);
         if std::mem::take(&mut self.tick_pending) {
             if !self.is_sorted() {
-                self.queue.unpark_small_map(&mut self.unassigned);
+                self.queue.unpark_small_map(&mut self.mirror, &mut self.unassigned);
             }
             let mut groups = self.take_groups(tx.state(), tx.now());
             if !self.nominated.is_empty() {
@@ -328,7 +333,7 @@ impl Scheduler {
             let mut tick = self.queue.start_tick(groups, self.is_sorted());
             while let Some(group) = self.queue.next_group(&mut tick, &mut self.mirror, &mut self.ties) {
                 match self.schedule_group(&group, tx) {
-                    (_, Some(rejection)) if tick.parks() => tick.rejected.push((group, rejection)),
+                    (_, Some(rejection)) if self.queue.parks(&tick, &group) => tick.rejected.push((group, rejection)),
                     (unplaced, _) => self.unassigned.extend_from_slice(unplaced),
                 }
             }

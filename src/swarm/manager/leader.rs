@@ -430,6 +430,7 @@ impl Manager {
             (Writer::Scheduler, Some(loops)) => {
                 loops.scheduler.set_policy(cx.policy.clone());
                 loops.scheduler.set_queue_order(cx.queue_order);
+                loops.scheduler.set_rules(cx.rules);
                 loops.scheduler.write(&mut tx);
                 if let Some(errors) = loops.scheduler.take_score_errors() {
                     cx.trace(Trace::ScoreErrors(errors));

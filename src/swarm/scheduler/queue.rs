@@ -11,13 +11,17 @@ use super::filter::Pipeline;
 use super::mirror::Mirror;
 use super::natural::natural_cmp;
 use super::order::QueueRank;
-use super::size_index::{Entry, Size};
+use super::size_index::{Coverage, Entry, Size};
 use super::ties::{GROUP, Ties};
 use crate::swarm::object::{ServiceKey, Task, TaskKey};
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
+
+/// The tasks from which a group is parked even in a [`Traversal::SmallMap`]. So large a group nearly always enters the
+/// map first, and the others then have the same chances of each order with it and without it.
+pub(super) const LARGE_GROUP: usize = 100;
 
 /// Identifies a task group. Groups are ordered by rank, and then naturally: by service name, then by age.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,6 +82,8 @@ pub(super) struct Queue {
     /// A held group has no class.
     parked: BTreeMap<GroupId, (Option<ClassId>, Arc<Entry>)>,
     held: BTreeSet<GroupKey>,
+    /// Earlier models draw an order for every task of a small map in each tick.
+    pub(super) visits_large_groups: bool,
     /// Filters every task against every node, as SwarmKit does.
     #[cfg(test)]
     pub(super) is_disabled: bool,
@@ -87,7 +93,8 @@ pub(super) struct Queue {
 enum Traversal {
     /// By key. It has the last group visited.
     Sorted(Option<GroupKey>),
-    /// As given. A Go map of up to [`GROUP`] entries favours its order of insertion, so nothing is parked.
+    /// As given. A Go map of up to [`GROUP`] entries favours its order of insertion, so only a
+    /// [`LARGE_GROUP`] is parked.
     SmallMap,
     /// Uniformly at random, like a larger Go map.
     Random,
@@ -113,11 +120,6 @@ pub(super) struct Tick {
 }
 
 impl Tick {
-    /// Whether rejected groups are parked.
-    pub(super) fn parks(&self) -> bool {
-        !matches!(self.traversal, Traversal::SmallMap)
-    }
-
     fn add_due(&mut self, id: ClassId, class: &Class) {
         let matches = class.parked.matches(&|min, max| class.needs_visit(min, max));
         if let Some(first) = matches.first {
@@ -156,11 +158,38 @@ impl Queue {
         }
     }
 
-    /// Unparks all groups if the next tick may be a [`Traversal::SmallMap`].
-    pub(super) fn unpark_small_map(&mut self, unassigned: &mut Vec<TaskKey>) {
-        if self.parked.len() <= GROUP {
-            self.unpark_all(unassigned);
+    /// Whether a rejected group is parked.
+    pub(super) fn parks(&self, tick: &Tick, group: &TaskGroup) -> bool {
+        !matches!(tick.traversal, Traversal::SmallMap) || self.is_large(group)
+    }
+
+    fn is_large(&self, group: &TaskGroup) -> bool {
+        !self.visits_large_groups && group.tasks.len() >= LARGE_GROUP
+    }
+
+    /// If the next tick may be a [`Traversal::SmallMap`], unparks all groups but the large ones that need no visit.
+    pub(super) fn unpark_small_map(&mut self, mirror: &mut Mirror, unassigned: &mut Vec<TaskKey>) {
+        if self.parked.len() > GROUP {
+            return;
         }
+        self.recheck(mirror);
+        let stays = |class: ClassId, entry: &Entry| {
+            let coverage = self.classes[&class].needs_visit(entry.size, entry.size);
+            self.is_large(&entry.group) && matches!(coverage, Coverage::Nothing)
+        };
+        let leaving = self.parked.iter().filter(|(_, (class, entry))| !class.is_some_and(|class| stays(class, entry)));
+        for id in Vec::from_iter(leaving.map(|(id, _)| *id)) {
+            unassigned.extend(self.take(id).tasks);
+        }
+    }
+
+    /// Brings the classes up to date with the nodes. Returns whether any node had changed.
+    fn recheck(&mut self, mirror: &mut Mirror) -> bool {
+        let changed = mirror.take_changed();
+        for class in self.classes.values_mut() {
+            changed.iter().for_each(|node| class.recheck(*node, mirror));
+        }
+        !changed.is_empty()
     }
 
     fn take(&mut self, id: GroupId) -> TaskGroup {
@@ -207,11 +236,9 @@ impl Queue {
 
     /// Brings the classes up to date with the nodes, and returns the next group to visit.
     pub(super) fn next_group(&mut self, tick: &mut Tick, mirror: &mut Mirror, ties: &mut Ties) -> Option<TaskGroup> {
-        let changed = mirror.take_changed();
-        if !changed.is_empty() {
+        if self.recheck(mirror) {
             tick.due.clear();
-            for (id, class) in &mut self.classes {
-                changed.iter().for_each(|node| class.recheck(*node, mirror));
+            for (id, class) in &self.classes {
                 tick.add_due(*id, class);
             }
         }
@@ -295,7 +322,11 @@ impl Queue {
 
     /// Parks the rejected groups, and forgets the classes without tasks. A group whose message is already outdated
     /// returns to `unassigned`.
-    pub(super) fn end_tick(&mut self, tick: Tick, unassigned: &mut Vec<TaskKey>) {
+    pub(super) fn end_tick(&mut self, mut tick: Tick, unassigned: &mut Vec<TaskKey>) {
+        // A small map visits no parked group, so its placements may have outdated their messages.
+        while let Some(first) = tick.due.keys().next().cloned() {
+            unassigned.extend(self.take_due(&mut tick, &first, first.id()).tasks);
+        }
         unassigned.extend(tick.missed);
         for (group, Rejection { class: id, size, tally, .. }) in tick.rejected {
             let is_new = !self.parked.contains_key(&group.key.id());

@@ -15,7 +15,7 @@ pub(super) type Size = [i64; 2];
 #[derive(Debug)]
 pub(super) struct Entry {
     pub(super) group: TaskGroup,
-    size: Size,
+    pub(super) size: Size,
     /// The interleaved bits of `size`.
     z_value: u128,
     /// A hash that keeps the treap balanced. No result depends on it.

@@ -1,13 +1,16 @@
 //! The queue against the plain scheduler, which filters every pending task against every node in each tick.
 
+use super::super::queue::LARGE_GROUP;
 use super::super::ties::GROUP;
 use super::super::{Policy, Scheduler, Ties};
 use super::lab::*;
 use super::properties::{Step, apply_step, step};
 use crate::engine::Seed;
 use crate::swarm::object::*;
+use crate::swarm::rules::Rules;
 use crate::swarm::store::ChangeReason;
 use proptest::prelude::*;
+use std::sync::Arc;
 
 fn shuffled(seed: u64) -> Ties {
     Ties::Shuffled(Seed(seed).stream("scheduler", &()))
@@ -140,6 +143,21 @@ proptest! {
             prop_assert_eq!(results(&labs[0]), results(&labs[1]));
         }
     }
+
+    #[test]
+    fn property_the_stores_reservations_equal_a_sum_over_its_tasks(actions in prop::collection::vec(action(), 1..80)) {
+        let mut lab = SchedulerFixture::new(Ties::Natural);
+        for action in &actions {
+            apply(&mut lab, action);
+            lab.run();
+            for node in lab.state.nodes.values() {
+                let holds = |task: &&Arc<Task>| (TaskState::Assigned..=TaskState::Running).contains(&task.status.state);
+                let held = lab.state.tasks_of_node(node.key).filter(holds).map(|task| task.spec.reserved);
+                let sum = held.fold((0, 0), |sum, it| (sum.0 + it.nano_cpus, sum.1 + it.memory_bytes));
+                prop_assert_eq!(lab.state.reserved_on(node.key), Resources { nano_cpus: sum.0, memory_bytes: sum.1 });
+            }
+        }
+    }
 }
 
 /// If the last group of a tick fills the node, the messages of all the others are outdated, so none of them is parked.
@@ -219,4 +237,91 @@ fn a_long_shuffled_queue_is_served_in_uniform_order() {
     for task in lab.state.tasks.values().filter(|task| task.node.is_none()) {
         assert_eq!(lab.err(task.key), "no suitable node (insufficient resources on 2 nodes)");
     }
+}
+
+/// A large service whose tasks need two CPUs each, or one CPU in a zone.
+fn add_large_group(lab: &mut SchedulerFixture, zone: Option<&str>) -> Vec<TaskKey> {
+    let service = lab.service("big", |spec| {
+        spec.reserved.nano_cpus = if zone.is_some() { CPU } else { 2 * CPU };
+        spec.constraints = zone.map_or(Vec::new(), |zone| constraint(&format!("node.labels.zone == {zone}")));
+    });
+    let tasks = lab.add(service, LARGE_GROUP);
+    lab.run();
+    tasks
+}
+
+#[test]
+fn a_large_group_stays_parked_among_a_few_others_until_it_fits() {
+    let mut lab = SchedulerFixture::new(shuffled(1));
+    lab.node("n1", |node| capacity(node, CPU, GIB));
+    let tasks = add_large_group(&mut lab, None);
+    for _ in 0..3 {
+        apply(&mut lab, &Action::Job { cpus: 1, memory: 0, zone: None });
+        lab.run();
+        assert_eq!(assigned(&lab).len(), 1);
+        apply(&mut lab, &Action::Finish(0));
+        lab.run();
+        assert_eq!(lab.scheduler.unassigned, []);
+        assert_eq!(lab.scheduler.queue.parked_tasks().count(), LARGE_GROUP);
+    }
+    lab.node("n2", |node| capacity(node, 6 * CPU, GIB));
+    lab.run();
+    assert_eq!(tasks.iter().filter(|task| lab.node_of(**task).is_some()).count(), 3);
+}
+
+/// The job fills the node, so that the resource filter rejects the large group before its constraint does.
+#[test]
+fn a_parked_large_group_gets_the_messages_of_the_plain_scheduler() {
+    for seed in 0..10 {
+        let messages = schedulers(Some(seed), 0).map(|mut lab| {
+            let node = lab.node("n1", |node| capacity(node, CPU, GIB));
+            let tasks = add_large_group(&mut lab, Some("1"));
+            let mut messages = vec![lab.err(tasks[0]).to_owned()];
+            for action in [Action::Job { cpus: 1, memory: 0, zone: None }, Action::Finish(0)] {
+                apply(&mut lab, &action);
+                lab.run();
+                // A tick may visit the group before the job, so the message is certain only after another.
+                lab.change_node(node, |node| label(node, "tick", &messages.len().to_string()));
+                lab.run();
+                assert!(tasks.iter().all(|task| lab.err(*task) == lab.err(tasks[0])));
+                messages.push(lab.err(tasks[0]).to_owned());
+            }
+            messages
+        });
+        assert_eq!(messages[0], messages[1], "seed {seed}");
+        assert_ne!(messages[0][0], messages[0][1]);
+    }
+}
+
+/// It nearly always enters the map first, and the first of two entries comes first seven times in eight.
+#[test]
+fn a_parked_large_group_keeps_its_chance_of_a_new_node() {
+    let wins = (0..200).filter(|seed| {
+        let mut lab = SchedulerFixture::new(shuffled(*seed));
+        lab.node("n1", |node| capacity(node, CPU, GIB));
+        let tasks = add_large_group(&mut lab, None);
+        apply(&mut lab, &Action::Job { cpus: 2, memory: 0, zone: None });
+        lab.run();
+        assert!(lab.scheduler.queue.has_parked());
+        lab.node("n2", |node| capacity(node, 2 * CPU, GIB));
+        lab.run();
+        tasks.iter().any(|task| lab.node_of(*task).is_some())
+    });
+    let wins = wins.count();
+    assert!((158..=189).contains(&wins), "{wins} of 200");
+}
+
+#[test]
+fn an_earlier_model_draws_as_the_plain_scheduler_for_a_large_group() {
+    let results = schedulers(Some(1), 0).map(|mut lab| {
+        lab.scheduler.set_rules(&Rules::of_model("1.12"));
+        lab.node("n1", |node| capacity(node, CPU, GIB));
+        add_large_group(&mut lab, None);
+        apply(&mut lab, &Action::Job { cpus: 1, memory: 0, zone: None });
+        lab.run();
+        lab.node("n2", |node| capacity(node, 20 * CPU, GIB));
+        lab.run();
+        results(&lab)
+    });
+    assert_eq!(results[0], results[1]);
 }
