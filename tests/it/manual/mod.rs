@@ -33,7 +33,10 @@ fn the_checked_in_references_are_those_of_the_program() {
 #[ignore = "slow"]
 #[cfg(unix)]
 fn the_pictures_are_made_by_the_documented_commands() {
-    let sandbox = run_page("docs/internals/pictures.md");
+    let sandbox = Sandbox::empty("manual-pictures");
+    sandbox.copy_in(&root().join("images/make"), "make");
+    let result = examples::sh(&sandbox, "sh make");
+    assert_eq!(result.status, Some(0), "{}{}", result.stdout, result.stderr);
     let files = std::fs::read_dir(&sandbox.0).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
     let pictures: Vec<String> = files.filter(|file| file.ends_with(".svg") || file.ends_with(".cast")).collect();
     assert!(!pictures.is_empty());
