@@ -107,6 +107,10 @@ impl View for StepView<'_> {
     fn usage(&self, name: &str) -> Result<crate::observe::Usage, String> {
         self.now.usage(name)
     }
+    fn file_content(&self, stored: Text) -> Result<Text, String> {
+        let reads_files = self.session.world().env.rules.checks_read_withheld_files;
+        if reads_files { self.now.file_content(stored) } else { Ok(stored) }
+    }
     fn reported_world(&self) -> Option<Cow<'_, World>> {
         self.now.reported_world()
     }

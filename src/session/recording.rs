@@ -19,7 +19,7 @@ pub use file::{HEAD as RECORDING_HEAD, MAX_BYTES as MAX_RECORDING_BYTES, Recordi
 
 /// The version of the simulation model, independent of the crate's. Raise it whenever the same inputs produce different
 /// events: recordings of this version must replay exactly. See docs/compatibility.md.
-pub const MODEL: &str = "1.13";
+pub const MODEL: &str = "1.14";
 
 /// A point in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -182,6 +182,8 @@ pub(crate) struct Rules {
     pub chains_and_mounts_are_checked: bool,
     /// With shuffled ties, the scheduler draws no order for a large group of tasks that still fits nowhere.
     pub large_groups_are_parked: bool,
+    /// The `check` of a lesson's step gets the content of a withheld file, as every other condition does.
+    pub checks_read_withheld_files: bool,
 }
 
 impl Default for Rules {
@@ -276,9 +278,12 @@ impl Rules {
         names_belong_to_balancers: true,
         chains_and_mounts_are_checked: true,
         large_groups_are_parked: true,
+        checks_read_withheld_files: true,
     };
 
-    const MODEL_1_12: Self = Self::CURRENT.before_model_1_13();
+    const MODEL_1_13: Self = Self { checks_read_withheld_files: false, ..Self::CURRENT };
+
+    const MODEL_1_12: Self = Self::MODEL_1_13.before_model_1_13();
 
     const MODEL_1_11: Self = Self::MODEL_1_12.before_model_1_12();
 
@@ -420,6 +425,7 @@ impl Rules {
             "1.10" => Self::MODEL_1_10,
             "1.11" => Self::MODEL_1_11,
             "1.12" => Self::MODEL_1_12,
+            "1.13" => Self::MODEL_1_13,
             _ => Self::CURRENT,
         }
     }
