@@ -3,7 +3,7 @@
 //! `lesson.toml` holds the logic ([`Lesson`]), and one file per language holds the text ([`LessonText`]). A [`Flow`] derives
 //! the student's progress from the session alone, so replaying a recording reproduces the grade. A [`Guide`] enters the
 //! lesson's own commands, and [`trial`] validates a lesson by playing it. This module reads no files: it is given
-//! [`Sources`]. See docs/reference/lesson-format.md for the format.
+//! [`Sources`]. See docs/reference/course-format.md for the format.
 
 mod abandoned;
 pub(crate) mod answer;

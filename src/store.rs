@@ -1,4 +1,5 @@
-//! The store of attempts and labs. Every front end opens and saves its work here. See docs/internals/saving.md.
+//! The store of attempts and labs. Every front end opens and saves its work here.
+//! See docs/internals/architecture.md §11.
 //!
 //! Three rules keep finished work from being lost:
 //!

@@ -1,4 +1,4 @@
-//! Generated troubleshooting exercises. See docs/incidents.md.
+//! Generated troubleshooting exercises. See docs/course.md.
 //!
 //! A seed and a [`Request`] select a cluster, an application and root causes from a [`Catalogue`]. They become a
 //! [`Lesson`](super::Lesson) with one step, whose prelude injects the causes and then restricts the session to an

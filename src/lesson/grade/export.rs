@@ -1,6 +1,24 @@
 //! Fills one lesson's grades into a copy of the roster, for an LMS to import.
 //!
-//! docs/reference/grading.md lists the rules of the importers and their sources.
+//! Only the cells of the grades change, so the copy can be imported if the LMS's own export could. A roster that breaks
+//! the importers' rules is not repaired. The rules below come from their source code, and no real LMS has been tried.
+//!
+//! Moodle (moodle/moodle), in `importgradeslib.php` (452e36f, accd5de) and `locallib.php` (070d431) of
+//! `mod/assign/feedback/offline`, `lib/csvlib.class.php` (03bdb0a) and `lib/moodlelib.php` (001247f):
+//!
+//! - The columns `Identifier`, `Grade` and `Last modified (grade)` must be present, in the user's language, and all
+//!   rows must be equally long.
+//! - By default, the file is UTF-8 with commas. A number has a decimal point, or the decimal mark of that language.
+//! - A row is skipped if its participant number belongs to another assignment, or if its grade is empty, locked or
+//!   above the maximum.
+//! - By default, a grade is also skipped if it has changed in Moodle after the date in the worksheet.
+//!
+//! Canvas (instructure/canvas-lms), in `lib/gradebook_importer.rb` (01c4c24):
+//!
+//! - The first row starts with the name, `ID`, any SIS columns and `Section`. `ID` identifies a student, and the number
+//!   in a header identifies an assignment.
+//! - The delimiter is a comma or a semicolon, and the last point or comma in a number is its decimal mark.
+//! - Every assignment's column is imported, whether or not it has changed.
 
 use super::gradebook::{Gradebook, Submission};
 use super::roster::{Roster, squeezed};
