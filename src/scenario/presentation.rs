@@ -1,4 +1,4 @@
-//! The captions of a scenario's steps, and the stops that they give its playback. See docs/teaching.md.
+//! The captions of a scenario's steps, and the stops that they give its playback. See docs/lecturing.md.
 
 mod transcript;
 

@@ -1,7 +1,7 @@
 //! Reduces a failing run to a small scenario that fails the same check for the same reason.
 //!
 //! This is delta debugging over faults, other commands, hosts and time. Every candidate is written as TOML and parsed
-//! again before it runs, so the result is exactly what was tested. docs/reference/sweeps.md lists the rules.
+//! again before it runs, so the result is exactly what was tested. See docs/reference/reports.md.
 
 mod actions;
 mod draft;

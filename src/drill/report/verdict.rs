@@ -64,7 +64,8 @@ impl Report<'_> {
         })
     }
 
-    /// A route on which a placeholder has answered for a service of the stack, if that fails the drill.
+    /// A route on which a placeholder has answered for a service of the stack, if that fails the drill. It is the only
+    /// untested thing that can, and only with `--strict`.
     pub(super) fn refused_placeholder(&self) -> Option<&Untested> {
         self.drill.untested.iter().find(|it| self.strict && it.reason == Reason::DockerProvider)
     }

@@ -176,6 +176,9 @@ impl<'a> Planner<'a> {
     }
 
     /// The start and the length of a fault.
+    ///
+    /// An aimed length has the mean `lasts` and a long tail: half are under 0.42 times that, and one in 16 is over
+    /// three times that.
     fn draw_times(&mut self, earliest: Duration) -> Option<(Duration, Duration)> {
         if self.chaos.timing == Timing::Uniform {
             return Some((earliest, random_duration(self.chaos.lasts, &mut self.rng)));

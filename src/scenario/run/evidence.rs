@@ -209,6 +209,9 @@ impl Evidence {
     }
 
     /// Returns a time and reason if `condition` lacked data.
+    ///
+    /// Any check lacks data if it was vacuously true or never known. An `always` also does if it was unknown for most
+    /// of its period or at the end, if something that it reads was missing, or if it reads requests and none completed.
     fn gap(&self, condition: &Condition) -> Option<(Time, String)> {
         if self.vacuous.is_some() || !self.was_known {
             return self.vacuous.clone().or_else(|| self.unknown.clone());

@@ -188,6 +188,9 @@ impl Interruption {
         self.changes(session).is_empty()
     }
 
+    /// A step that is one command whose change was applied counts as done. Any other step runs again only if it has
+    /// changed nothing, has sent no requests, and cannot undo the change of a later step.
+    ///
     /// `None` while the service that its client was watching is still changing.
     fn decide(&self, session: &Session, retries: &BTreeSet<usize>) -> Option<Decision> {
         let Some(commands) = &self.commands else { return Some(Decision::Broken("its effects are not known")) };

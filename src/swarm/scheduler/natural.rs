@@ -1,6 +1,6 @@
 //! Natural sort order for names: runs of digits compare as numbers, so `w2` sorts before `w10`.
 //!
-//! The simulator uses it only to break ties that are random in SwarmKit (docs/reference/scenario-details.md).
+//! The simulator uses it only to break ties that are random in SwarmKit (docs/reference/scenario-format.md).
 
 use std::cmp::Ordering;
 

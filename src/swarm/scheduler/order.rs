@@ -1,7 +1,7 @@
 //! Queue orders, which decide which waiting task is tried first. Swarm has none.
 //!
 //! A task that fits nowhere holds up those behind it only if the order is blocking. No task is pre-empted.
-//! See docs/reference/scheduling.md.
+//! See docs/reference/experiments.md.
 
 use super::queue::GroupKey;
 use super::ranking::format_term;

@@ -1,6 +1,6 @@
 //! The scheduling policies: those of Swarm mode and Classic Swarm, further built-in ones, and user-defined scores.
 //!
-//! Only `swarm` exists in Swarm mode. docs/reference/scheduling.md gives the formula and source of each.
+//! Only `swarm` exists in Swarm mode. docs/reference/experiments.md gives the formula and source of each.
 
 use super::NodeTasks;
 use crate::i18n::{Text, t};

@@ -135,6 +135,9 @@ impl Intent<'_> {
     }
 
     /// Whether the scenario has gone on to repair the image, or to correct, resume or withdraw the release.
+    ///
+    /// After a rollback, a later update counts only if it changes a setting that the release had changed, or restores
+    /// the old spec. An update of another setting leaves the old version running.
     fn is_corrected(&self, update: &Update, release: &MissedRelease) -> bool {
         if update.delivery == Delivery::Complete && update.missed.is_some() {
             return true;

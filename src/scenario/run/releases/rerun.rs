@@ -1,4 +1,7 @@
 //! Runs a seed again without what disturbed an update, to see whether the update then arrives.
+//!
+//! A rerun has no faults. A drain, a label, a firewall rule or a link setting from before the service was created is
+//! set-up, and stays. The update has arrived only if the rerun requests the same spec, and that reaches every replica.
 
 use super::MissedRelease;
 use super::log::{Delivery, Update};
@@ -22,7 +25,8 @@ pub(super) enum Rerun {
     Undecided,
 }
 
-/// Maximum number of different ends of the set-up in the reruns of one seed.
+/// Maximum number of different ends of the set-up in the reruns of one seed. Each can be run with and without the
+/// later labels, so a seed gets at most six reruns.
 const MAX_SET_UPS: usize = 3;
 
 /// The updates of a rerun, by the name of their service.
@@ -62,6 +66,8 @@ impl<'a> Reruns<'a> {
     }
 
     /// `until` is the last time at which something can have disturbed the update.
+    ///
+    /// A label that was added after the service may be a fault or set-up, so the rerun is tried with and without it.
     pub(super) fn of(&mut self, update: &Update, until: Time) -> Rerun {
         let created_at = update.service_created_at;
         let has_fault = self.plan.chaos.is_some()
