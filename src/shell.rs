@@ -1,7 +1,7 @@
 //! The shell that hosts and containers share: a parser, a resumable interpreter and the common text and file tools.
 //!
 //! It knows nothing about Swarm. An owner implements [`System`], calls [`Shell::run`] and carries out each [`Effect`].
-//! A command gives bash's result or a notice that it is not modelled. See docs/reference/shell-details.md.
+//! A command gives bash's result or a notice that it is not modelled. See docs/reference/shell.md.
 
 pub(crate) mod arithmetic;
 mod braces;

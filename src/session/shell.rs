@@ -1,6 +1,6 @@
 //! The language of the prompt, scenario steps, lesson solutions and recordings.
 //!
-//! It is the shell of docs/shell.md, extended with lab commands ([`LabCommand`]).
+//! It is the shell of docs/reference/shell.md, extended with lab commands ([`LabCommand`]).
 //!
 //! ```
 //! use swarmlab::internals::session::shell::check_syntax;

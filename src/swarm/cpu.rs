@@ -4,7 +4,7 @@
 //! arrivals and completions. Each costs O(log n) in the requests of its container, and O(c) in the containers on its host
 //! that have a [`CpuProfile`]. CPU rates are in nanocores, like Docker's `NanoCPUs`.
 //!
-//! Source: docs/reference/load-model.md.
+//! Source: docs/load.md.
 
 mod meter;
 mod profile;

@@ -3,7 +3,7 @@
 //! A [`Proxy`] only decides. `world::requests::proxy` sends the upstream requests through the simulated network. A
 //! configuration that is not understood yields an assumption, never a failure.
 //!
-//! Source: docs/reference/proxies.md.
+//! Source: docs/reference/images.md.
 
 pub(crate) mod nginx;
 mod pool;

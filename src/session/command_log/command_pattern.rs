@@ -1,4 +1,6 @@
-//! Decides whether a logged command is the one that a lesson's check names. See docs/reference/lesson-format.md.
+//! Decides whether a logged command is the one that a lesson's check names.
+//!
+//! See docs/reference/course-format.md.
 
 use super::{LoadForm, normalise_words};
 use crate::docker::compose::absolute;

@@ -1,7 +1,7 @@
 //! The rule for copying a user's folder into a lab, which `--share`, `put` and the web lab all follow.
 //!
 //! Whatever is copied ends up in recordings and links, but a withheld file only once the lab reads it. A front end only
-//! supplies a [`Source`], so nothing here does I/O. See docs/reference/lab-hosts.md.
+//! supplies a [`Source`], so nothing here does I/O. See docs/reference/shell.md.
 
 pub(crate) mod confidential;
 pub(crate) mod git_config;

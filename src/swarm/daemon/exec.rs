@@ -2,7 +2,7 @@
 //!
 //! All three are a `Process`: the lab's shell, connected to the container's files and to the simulated network. This module
 //! adds the programs that the shell cannot provide, such as `ip` and `ps`. Network clients come from `requests`.
-//! See docs/reference/containers.md.
+//! See docs/reference/images.md.
 
 mod add_account;
 pub(crate) mod archive;

@@ -2,7 +2,7 @@
 //!
 //! Disks, images and volumes hold a placeholder, which is listed, mounted, copied and appended to like any content.
 //! Only [`WithheldFiles`] leads from it to the real content, and it logs each use. A run therefore cannot depend on a
-//! file that is not in the log. See docs/internals/saving.md.
+//! file that is not in the log. See docs/internals/architecture.md §11.
 
 use super::tree::File;
 use std::collections::BTreeMap;

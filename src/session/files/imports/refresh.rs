@@ -1,4 +1,4 @@
-//! Gives a reopened lab its folder again, without changing its past. See docs/internals/saving.md.
+//! Gives a reopened lab its folder again, without changing its past. See docs/internals/architecture.md §11.
 //!
 //! The folder is compared with its last import rather than with the hosts' disks, so edits in the lab survive.
 

@@ -78,7 +78,7 @@ fn parses_documented_forms() {
     assert_same(read("unblock"), LabCommand::Unblock { host: None, port: None });
 }
 
-/// The verb accepts all keys in docs/reference/image-details.md except those for the command and the logs.
+/// The verb accepts all keys in docs/reference/images.md except those for the command and the logs.
 #[test]
 fn the_verb_image_takes_the_keys_of_a_scenario() {
     let page = include_str!("../../../../docs/reference/image-details.md");

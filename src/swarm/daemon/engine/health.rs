@@ -260,6 +260,8 @@ pub(super) fn stop_probing(container: &mut Container, now: Time, host_time: Time
 }
 
 /// The initial health of a container, and whether its check must be executed rather than predicted.
+///
+/// Image keys such as `healthy_after` describe a server, so they do not rescue a command that always fails.
 fn initial_health(
     container: &Container,
     disk: &HostFileSystem,

@@ -2,7 +2,7 @@
 //!
 //! A proxy needs the network to resolve names and to poll the swarm, so the world runs those steps, as it does for commands.
 //!
-//! Source: docs/reference/proxies.md; the entrypoint scripts of the official nginx image.
+//! Source: docs/reference/images.md; the entrypoint scripts of the official nginx image.
 
 mod unread;
 
@@ -101,7 +101,8 @@ impl<'a> ProxyFiles<'a> {
     }
 
     /// Reads nginx's configuration, and resolves its names if `network` is given. An error is not fatal if something that
-    /// the lab does not run may prevent it.
+    /// the lab does not run may prevent it: a script in `/docker-entrypoint.d` or a start-up script may still rewrite
+    /// the files, and a DNS search domain may complete a name.
     pub fn load_nginx(
         &self,
         path: &str,

@@ -475,6 +475,9 @@ impl<'a> Step<'a, '_> {
     }
 
     /// Assumes the behaviour of a program that the image may contain but the simulator cannot run.
+    ///
+    /// It is taken for the server if the script relies on it to last: it comes last, follows `exec` or is awaited by
+    /// `wait -n`. A program that is known to finish is never the server, and a daemon such as `crond -f` only idles.
     fn assume_program(&mut self, exec: &Exec) -> JobStep {
         let (container, image, program) = (self.container(), self.image(), basename(&exec.argv[0]));
         self.process.unmodelled = true;

@@ -1,6 +1,9 @@
 //! Replaces a start-up script with a stand-in for its server, if a limit of the simulator has kept it from starting one.
 //!
 //! The script runs for as long as it can, because it may still reach the real command line of its server.
+//! A script that fails before it needs anything unmodelled has a real mistake, and gets no stand-in. Neither does a
+//! job, or a standalone container that runs anything but the default command of a built image, because those may
+//! be meant to end.
 
 use super::process::{Role, Step};
 use crate::i18n::t;

@@ -1,6 +1,6 @@
 //! Which files of a built image are certain, although the lab does not execute most `RUN` instructions.
 //!
-//! Source: docs/reference/image-details.md.
+//! Source: docs/reference/images.md.
 
 use super::Contents;
 use crate::swarm::daemon::engine::filesystem::is_within;

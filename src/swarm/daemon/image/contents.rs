@@ -1,4 +1,6 @@
-//! Image contents: configuration, programs and files. docs/reference/scenario-details.md lists the fields that a scenario can set.
+//! Image contents: configuration, programs and files.
+//!
+//! docs/reference/scenario-format.md lists the fields that a scenario can set.
 
 use super::built_in::{self, is_listed, text};
 use super::facts::Fact;

@@ -1,6 +1,6 @@
 //! What is known about an image, and from which source. The engine, `why` and drills all ask here.
 //!
-//! Source: docs/reference/image-details.md.
+//! Source: docs/reference/images.md.
 
 pub(crate) mod command;
 pub(crate) mod data;

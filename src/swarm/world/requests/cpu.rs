@@ -1,6 +1,6 @@
 //! Keeps each host's CPU model in step with its containers, and reports what they use.
 //!
-//! Source: docs/reference/load-model.md.
+//! Source: docs/load.md.
 
 use crate::net::HostId;
 use crate::swarm::cpu::{CORE, Cgroup, CpuUsage, Server};

@@ -1,6 +1,6 @@
 //! Connects reverse proxies to the network: forwards their requests, resolves nginx's upstreams and answers Traefik's polls.
 //!
-//! Source: docs/reference/proxies.md.
+//! Source: docs/reference/images.md.
 
 use super::{MAX_CALL_DEPTH, OpenRequest, RequestOrigin, Stage};
 use crate::engine::Duration;

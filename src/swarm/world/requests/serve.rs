@@ -1,7 +1,7 @@
 //! Requests to a server whose image has a `cpu` or `concurrency` key. They stay in [`Stage::Working`] while its CPU model
 //! holds them. A server does not notice that a client has given up, so it finishes that request too.
 //!
-//! Source: docs/reference/load-model.md.
+//! Source: docs/load.md.
 
 use super::{MAX_CALL_DEPTH, OpenRequest, Stage, processing_time, responds_alone};
 use crate::engine::{Duration, Time};
