@@ -1,5 +1,8 @@
 //! Whether clients are served now, for each port and route. The verdict of `why`, the condition `answer` and drills
 //! all ask here. The data path decides, so it needs no leader and no traffic.
+//!
+//! A request that passes a proxy or calls another service runs through the ordinary request code, in a frozen copy of
+//! the world. Servers are idle there, so `overload` judges by the real requests instead.
 
 mod answer;
 mod backends;

@@ -1,4 +1,5 @@
-//! `why`: the cause of a problem, its evidence and the next command to try. See docs/internals/why.md.
+//! `why`: the cause of a problem, its evidence and the next command to try.
+//! See docs/internals/architecture.md §9.
 //!
 //! Each folder has one job, and uses only those above it in this list:
 //!

@@ -94,6 +94,8 @@ pub(crate) fn leading_finding(question: &Question<'_>) -> Explanation {
     overview::in_full(cx, &Assessment::new(cx))
 }
 
+/// If several objects share the name, it means the first of these: a node, service, task, stack, network, volume,
+/// secret or config, and a container.
 fn diagnose_subject(cx: &Context<'_>, name: &str, events: &Result<Explanation, Error>) -> Result<Explanation, Error> {
     let assessment = &Assessment::new(cx);
     let answer = Answer { cx, assessment, subject: name, events: events.as_ref().ok() };

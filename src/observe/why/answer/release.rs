@@ -1,5 +1,8 @@
 //! The sentence that an answer about a problem has for each release that has not arrived: that it is under way or
 //! stalled, or its error.
+//!
+//! The error of a release that has not failed yet comes from the trials. It then replaces a finding that only describes
+//! the present step of the update.
 
 use crate::i18n::{Text, t};
 use crate::observe::release::{Release, ReleaseState};

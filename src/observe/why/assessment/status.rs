@@ -51,6 +51,8 @@ pub(in crate::observe::why) struct ServiceStatus {
 }
 
 /// The status of each selected service that is meant to run, or that publishes a port.
+///
+/// Jobs and standalone containers have no status. The verdict names jobs only if nothing else is meant to run.
 pub(in crate::observe::why) fn statuses(cx: &Context<'_>, selects: impl Fn(&Service) -> bool) -> Vec<ServiceStatus> {
     let all = serving::known_state(cx.world, cx.swarm).into_iter().flat_map(|state| state.services.values());
     let mut services = all.filter(|service| !service.spec.mode.is_job() && selects(service)).peekable();

@@ -1,4 +1,4 @@
-//! The sentences about the future. Each states what the surveys of a copy found, and from when.
+//! Writes the sentences that report the result of a trial: what recovered on the copy and when, and what stayed broken.
 
 use super::plan::Plan;
 use super::search::Search;

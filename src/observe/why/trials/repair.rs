@@ -1,4 +1,9 @@
 //! Decides the next step of an answer by trials. The cause and its evidence need none of this.
+//!
+//! The cause that leads an answer must match the advised line. If the first finding names a fault, the line ends that
+//! fault. Otherwise the line must contain the finding's own command, or reverse an edit with which the finding goes
+//! away. If it does neither, the cause of the line's first command leads instead. Without a `Sandbox` in the question,
+//! the answer keeps the rule's untried command.
 
 use super::candidate::{self, Disruption};
 use super::checking::{assess, checked, own_candidate};

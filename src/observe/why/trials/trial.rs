@@ -1,4 +1,8 @@
 //! Runs commands on a copy of the lab, and watches what becomes of the swarm.
+//!
+//! A survey is one look at the copy, which records the harm at that moment. A trial ends once its time is over and the
+//! last surveys agree. Commands that are running in the lab stop in the copy, and loads send requests there only if a
+//! server is overloaded, because each request costs events.
 
 use super::forecast::Forecast;
 use super::harm::{Expected, Harm};

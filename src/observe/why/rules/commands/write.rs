@@ -1,4 +1,6 @@
 //! What has become of a write whose command failed. An error of the client does not tell: the entry may commit later.
+//!
+//! The fate of a write is known only while `world::client_writes` still keeps it among the latest ones.
 
 use crate::i18n::{Text, t};
 use crate::observe::entries;

@@ -292,6 +292,7 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
 }
 
 /// Whether a service is a data store, has chosen other ports to publish, or has a network on which others can call it.
+/// The advice never publishes a port of such a service, because it may be closed on purpose.
 fn may_be_private(cx: &Context<'_>, service: &Service) -> bool {
     !cx.networks_of(service).is_empty() || !published(service).is_empty() || is_store(cx, service)
 }

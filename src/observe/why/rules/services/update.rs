@@ -238,6 +238,7 @@ fn paused(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Finding 
     }
 }
 
+/// This is reported until the service gets another spec, because the user's release has still not arrived.
 fn rolled_back(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Finding {
     let lead = t!(cause_rolled_back, service = service.name());
     let finding = match reason(cx, service, release) {
