@@ -1,4 +1,7 @@
 //! Infers from a stack file who connects to each service, and on which port.
+//!
+//! A service without a published port still has clients if another service's settings name it, or if it has the labels
+//! of a reverse proxy.
 
 use crate::docker::compose::{Project, convert};
 use serde_json::{Map, Value};

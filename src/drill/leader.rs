@@ -1,6 +1,9 @@
 //! Deploys the stack so that the loss of the leader hits every service that may run there.
 //!
 //! That loss takes the longest to notice. Left to the seed, a task would be on the leader less often as the cluster grows.
+//!
+//! The deployment therefore prefers the leader with a score, and Swarm's own policy returns before the fault. A
+//! placement preference can still keep a service away, unless it spreads by a node label that no constraint uses.
 
 use super::baseline::{Baseline, Profile};
 use super::cluster::Cluster;

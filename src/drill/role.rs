@@ -1,4 +1,6 @@
 //! Tells from a service's image, name and settings what kind of program it runs, which decides what is worth reporting.
+//!
+//! These are guesses from the stack file and the catalogue, because the drill does not read Dockerfiles.
 
 use super::clients::{Clients, flatten};
 use super::extension::Facts;

@@ -2,6 +2,9 @@
 //!
 //! A stand-in hides the failure, so it requires positive evidence from the container. Without any, the failure is an
 //! error.
+//!
+//! For example, nothing stands in for another service's closed port, for a command that exits by itself, or for a
+//! health check that fails whatever the application does.
 
 use super::clients::{addresses, probed_port};
 use super::data::{is_config, last_name};

@@ -1,4 +1,6 @@
 //! Answers "how do I go on?" by trying each way on a copy of the lesson: waiting, the step's commands, `again` and `back`.
+//!
+//! The first way that completes the step is the advice, so an author need not foresee a student's mistakes.
 
 use super::rehearsal::{Player, Route, changes_something};
 use super::spoiler::Spoiler;

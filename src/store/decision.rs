@@ -1,4 +1,7 @@
 //! Decides what a save does. Nothing here reads or writes: `Slot` and `RecordFile` gather the facts and act on the result.
+//!
+//! An entry is one stored recording with its summary. A save first brings the file of `--record` up to date, and then
+//! the window's entry.
 
 use crate::lesson::grade::Score;
 

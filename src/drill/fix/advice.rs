@@ -2,6 +2,9 @@
 //!
 //! Verification catches what Swarm would do wrong with a fix. What the application would do wrong, such as two
 //! schedulers that run every job twice, is ruled out here.
+//!
+//! Unless the stack says that a service may run twice, no fix adds a second copy of what looks like a data store, a
+//! proxy that orders certificates, a scheduler, a bot or a controller of the Docker socket.
 
 use super::{Change, Edit, Fix, pin};
 use crate::drill::Drill;

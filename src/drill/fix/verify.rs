@@ -2,6 +2,9 @@
 //!
 //! The fixes for each kind of finding are first tried without the others, and then all are tried together, with every
 //! experiment unless the user wants a quick answer about some. A candidate that fails gives way to the next one.
+//!
+//! A fix is tried with the seed that showed its finding, and with the first seeds. It is rejected if the finding
+//! remains, or if an error, a stuck update or something as harmful appears.
 
 use super::advice::Advice;
 use super::{Draft, Fix, is_for_updates, pin, rewrite};
