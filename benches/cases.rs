@@ -1,4 +1,4 @@
-//! The cases of docs/internals/performance.md, run through the binary as a user would: `cargo bench --bench cases`.
+//! The cases of docs/internals/testing.md, run through the binary as a user would: `cargo bench --bench cases`.
 //!
 //! Set `SWARMLAB_BENCH_BINARY` to measure another build.
 
@@ -62,7 +62,7 @@ fn backlog(every: &str) {
     swarmlab(&format!("run -q benches/cases/backlog.toml --set workload.1.count=2000 --set workload.1.every={every}"));
 }
 
-/// Four runs of the example of docs/reference/workloads.md. It needs the two CSV files in `examples/gpu-fill`.
+/// Four runs of the example of docs/reference/experiments.md. It needs the two CSV files in `examples/gpu-fill`.
 #[divan::bench(sample_count = 1, sample_size = 1, ignore = !has_trace())]
 fn gpu_fill() {
     let scores =

@@ -95,7 +95,7 @@ pub enum Command {
     Man,
     /// Print a page of the manual.
     Docs {
-        /// Page name [default: list all pages].
+        /// Page name, or a word to look for [default: list all pages].
         page: Option<String>,
     },
     /// Validate scenario files and test lessons.

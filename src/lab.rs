@@ -168,8 +168,9 @@ impl Lab {
         self.session.0.world().assumptions()
     }
 
-    /// The reasons why the checks so far may have passed without testing anything, as `swarmlab docs warnings` lists them for
-    /// scenarios. Each starts with its kind, such as `unknown_name`. End a test with `assert_eq!(lab.warnings(), [""; 0])`.
+    /// The reasons why the checks so far may have passed without testing anything. Each starts with its kind, such
+    /// as `unknown_name`, and `swarmlab docs scenario-format` lists the kinds. End a test with
+    /// `assert_eq!(lab.warnings(), [""; 0])`.
     pub fn warnings(&self) -> Vec<String> {
         self.audit.warnings(&self.session.0)
     }

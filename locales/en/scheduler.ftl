@@ -16,7 +16,7 @@ scheduler_scored_now = { $task }: still Pending
 scheduler_tasks_title = Tasks: { $count }, Pending: { $pending }
 scheduler_no_tasks = No tasks. Create a service with --reserve-cpu or --reserve-memory.
 scheduler_metrics_title = Metrics so far
-scheduler_metric_details = This value covers one seed, from the start of the run to the displayed time. `swarmlab docs comparisons` defines the metrics, and `swarmlab compare` tests whether a difference is noise.
+scheduler_metric_details = This value covers one seed, from the start of the run to the displayed time. `swarmlab docs experiments` defines the metrics, and `swarmlab compare` tests whether a difference is noise.
 scheduler_picker_title = Run { $side } with (Tab: choose for { $other })
 scheduler_picker_score = Write a CEL score as `policy NAME = SCORE`, or name a FILE.cel; the highest wins. `help policy` lists the fields. Use `;` to add a `rebalance` command.
 scheduler_picker_keys = Up/Down choose  Ctrl-U clear  Enter rerun  Esc cancel

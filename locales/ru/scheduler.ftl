@@ -16,7 +16,7 @@ scheduler_scored_now = { $task }: всё ещё Pending
 scheduler_tasks_title = Задач: { $count }, Pending: { $pending }
 scheduler_no_tasks = Задач нет. Создайте сервис с --reserve-cpu или --reserve-memory.
 scheduler_metrics_title = Метрики на текущий момент
-scheduler_metric_details = Значение получено для одного seed, от начала запуска до показанного момента. Метрики описаны в `swarmlab docs comparisons`, а `swarmlab compare` проверяет, не случайна ли разница.
+scheduler_metric_details = Значение получено для одного seed, от начала запуска до показанного момента. Метрики описаны в `swarmlab docs experiments`, а `swarmlab compare` проверяет, не случайна ли разница.
 scheduler_picker_title = Политика прогона { $side } (Tab: выбрать для { $other })
 scheduler_picker_score = Своя оценка на CEL: `policy ИМЯ = ОЦЕНКА` или ФАЙЛ.cel, выбирается наибольшая. Поля перечислены в `help policy`. Через `;` можно добавить `rebalance`.
 scheduler_picker_keys = Стрелки: выбор  Ctrl-U: стереть  Enter: запуск  Esc: отмена

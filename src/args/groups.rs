@@ -23,8 +23,7 @@ pub const GROUPS: [Group; 5] = [
         pages: &[
             "getting-started",
             "install",
-            "learning",
-            "incidents",
+            "course",
             "project",
             "terminal-ui",
             "browser",
@@ -35,18 +34,18 @@ pub const GROUPS: [Group; 5] = [
     Group {
         title: "Teach",
         subcommands: &["present", "incident", "grade", "lesson", "shot"],
-        pages: &["teaching", "authoring"],
+        pages: &["lecturing", "grading", "authoring"],
     },
     Group {
         title: "Test",
         subcommands: &["new", "run", "sweep", "merge", "check", "drill", "serve", "ctl"],
-        pages: &["scenarios", "ci", "drill", "serve"],
+        pages: &["ci", "drill", "serve"],
     },
     Group { title: "Experiment", subcommands: &["compare"], pages: &["compare", "load"] },
     Group {
         title: "Reference",
         subcommands: &["docs", "man", "completions"],
-        pages: &["shell", "images", "glossary", "fidelity", "compatibility"],
+        pages: &["glossary", "fidelity", "compatibility"],
     },
 ];
 

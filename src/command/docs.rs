@@ -1,11 +1,14 @@
 //! `swarmlab docs`: prints the manual in `docs/`, and reference pages that are generated from the code.
 
+mod search;
+
 use super::pager;
 use crate::args::GROUPS;
 use crate::engine::limits;
 use crate::observe::nearest;
 use crate::tui::{keymap, messages};
 use crate::{docker, observe, predicate, scenario, session, wrap};
+use search::{Match, Query};
 use std::fmt::Write as _;
 
 /// The name, description and generator of a reference page.
@@ -21,89 +24,161 @@ const REFERENCES: &[Reference] = &[
     ("limits", "Size and time limits", limits),
 ];
 
-/// Pages with the subcommands and topics that they describe.
+/// Pages with the subcommands that they describe.
 const ALIASES: &[(&str, &[&str])] = &[
     ("terminal-ui", &["play", "shot"]),
     ("troubleshooting", &["why"]),
-    ("learning", &["learn"]),
-    ("incidents", &["incident"]),
-    ("teaching", &["grading", "present", "grade"]),
+    ("course", &["learn", "incident"]),
+    ("lecturing", &["present"]),
+    ("grading", &["grade"]),
     ("authoring", &["lesson"]),
-    ("scenarios", &["new", "run", "check"]),
-    ("ci", &["sweep", "merge"]),
+    ("ci", &["new", "run", "check", "sweep", "merge"]),
     ("serve", &["ctl"]),
 ];
 
 const DETAILS: &str = "reference/";
 const INTERNALS: &str = "internals/";
 
-/// The name and text of each page in `docs/`.
-fn manual() -> impl Iterator<Item = (&'static str, &'static str)> {
-    super::embedded().folder("docs").filter_map(|(path, text)| Some((path.strip_suffix(".md")?, text)))
+/// The width of the names of users' pages in a list.
+const NAME_WIDTH: usize = 16;
+
+/// How many pages are suggested for an unknown name. With wrapped rows, they still fit on one screen.
+const MAX_SUGGESTIONS: usize = 8;
+
+/// A Markdown file in `docs/`, or the reference scenario there.
+#[derive(Clone, Copy)]
+struct Page {
+    /// The path below `docs/`.
+    path: &'static str,
+    text: &'static str,
 }
 
-fn page_named(name: &str) -> Option<&'static str> {
-    manual().find(|(page, _)| *page == name).map(|(_, text)| text)
+impl Page {
+    fn all() -> impl Iterator<Item = Self> {
+        let files = super::embedded().folder("docs");
+        files
+            .filter(|(path, _)| path.ends_with(".md") || path.ends_with(".toml"))
+            .map(|(path, text)| Self { path, text })
+    }
+
+    fn named(name: &str) -> Option<Self> {
+        Self::all().find(|page| page.name() == name)
+    }
+
+    fn name(self) -> &'static str {
+        page_name(self.path)
+    }
+
+    fn title(self) -> &'static str {
+        match reference_named(self.name()) {
+            Some((_, description, _)) => description,
+            None => self.text.lines().next().unwrap_or_default().trim_start_matches("# "),
+        }
+    }
+
+    /// The subcommands whose names also open this page.
+    fn aliases(self) -> &'static [&'static str] {
+        ALIASES.iter().find(|(page, _)| *page == self.name()).map_or(&[], |(_, aliases)| aliases)
+    }
+
+    fn is_for_users(self) -> bool {
+        !self.path.starts_with(INTERNALS)
+    }
 }
 
-fn title(page: &str) -> &'static str {
-    page_named(page).and_then(|text| text.lines().next()).unwrap_or_default().trim_start_matches("# ")
+/// The name of the page at a path. Pages link to each other by their paths, so the target of a link is accepted too.
+fn page_name(path: &str) -> &str {
+    let file = path.split_once('#').map_or(path, |(file, _)| file);
+    let name = ["../", "docs/", DETAILS, INTERNALS].into_iter().fold(file, str::trim_start_matches);
+    name.trim_end_matches(".md").trim_end_matches(".toml")
 }
 
-/// A row of the list of pages. A description that does not fit in 80 columns continues in its own column.
+fn reference_named(name: &str) -> Option<&'static Reference> {
+    REFERENCES.iter().find(|(reference, ..)| *reference == name)
+}
+
+/// A row of a list of pages. A description that does not fit in 80 columns continues in its own column.
 fn row(name: &str, name_width: usize, description: &str) -> String {
     let command = format!("  swarmlab docs {name:<name_width$} ");
     let lines = wrap::fill(&format!("{command}{description}"), 80, command.len());
     lines.join("\n") + "\n"
 }
 
+/// The width at which the names of these pages line up.
+fn name_width(pages: impl Iterator<Item = Page>) -> usize {
+    pages.map(|page| page.name().len()).fold(NAME_WIDTH, usize::max)
+}
+
+fn section(title: &str, pages: impl Iterator<Item = Page>) -> String {
+    let pages: Vec<Page> = pages.collect();
+    let width = name_width(pages.iter().copied());
+    let rows: String = pages.iter().map(|page| row(page.name(), width, page.title())).collect();
+    format!("\n{title}:\n{rows}")
+}
+
 fn list_of_pages() -> String {
     let mut out = format!("swarmlab simulates Docker {}. New users: swarmlab docs getting-started\n", docker::VERSION);
+    out += "If you name a word instead of a page, swarmlab lists the pages that mention it.\n";
     for group in &GROUPS {
-        out += &format!("\n{}:\n", group.title);
-        out.extend(group.pages.iter().map(|name| row(name, 16, title(name))));
+        out += &section(group.title, group.pages.iter().filter_map(|name| Page::named(name)));
     }
-    out += "\nFormats and corner cases:\n";
-    for (page, _) in manual() {
-        if let Some(name) = page.strip_prefix(DETAILS)
-            && !REFERENCES.iter().any(|(generated, ..)| *generated == name)
-        {
-            out += &row(page, 27, title(page));
-        }
-    }
+    let details = Page::all().filter(|page| page.path.starts_with(DETAILS) && reference_named(page.name()).is_none());
+    out += &section("Formats and details", details);
     out += "\nGenerated references:\n";
-    out.extend(REFERENCES.iter().map(|(name, description, _)| row(name, 16, description)));
-    out += "\nFor contributors:\n";
-    for (name, _) in manual().filter(|(name, _)| name.starts_with(INTERNALS)) {
-        out += &row(name, 33, title(name));
-    }
-    out
+    out.extend(REFERENCES.iter().map(|(name, description, _)| row(name, NAME_WIDTH, description)));
+    out + &section("For contributors", Page::all().filter(|page| !page.is_for_users()))
 }
 
 /// Prints a page, or the list of pages.
 pub fn docs(page: Option<&str>) -> u8 {
-    // Pages link to each other by file name, so those names work too.
-    let Some(name) = page.map(|name| name.trim_start_matches("docs/").trim_end_matches(".md")) else {
+    let Some(name) = page.map(page_name) else {
         pager::show(&list_of_pages());
         return 0;
     };
-    let name = ALIASES.iter().find(|(_, aliases)| aliases.contains(&name)).map_or(name, |(page, _)| page);
-    let reference = name.trim_start_matches(DETAILS).trim_end_matches(".toml");
-    if let Some((.., generate)) = REFERENCES.iter().find(|(page, ..)| *page == reference) {
+    if let Some((.., generate)) = reference_named(name) {
         pager::show(&generate());
-    } else if let Some(text) = ["", INTERNALS, DETAILS].iter().find_map(|folder| page_named(&format!("{folder}{name}")))
-    {
-        pager::show_markdown(text);
+    } else if let Some(page) = Page::all().find(|page| page.name() == name || page.aliases().contains(&name)) {
+        pager::show_markdown(page.text);
     } else {
-        let names = REFERENCES.iter().map(|(name, ..)| *name).chain(manual().map(|(name, _)| name));
-        let help = match nearest(name, names.chain(ALIASES.iter().flat_map(|(_, aliases)| aliases.iter().copied()))) {
-            Some(suggestion) => format!("did you mean `{suggestion}`?"),
-            None => "run `swarmlab docs` to list the pages".into(),
-        };
-        errln!("swarmlab docs: there is no page {name:?}; {help}");
+        errln!("swarmlab docs: there is no page {name:?}{}", advice(name));
         return 2;
     }
     0
+}
+
+/// The end of the error for an unknown name: a name that may have been meant, and the pages that mention it.
+fn advice(name: &str) -> String {
+    let names = REFERENCES.iter().map(|(name, ..)| *name).chain(Page::all().map(Page::name));
+    let aliases = Page::all().flat_map(Page::aliases).copied();
+    let mut out = match nearest(name, names.chain(aliases)) {
+        Some(suggestion) => format!("; did you mean `{suggestion}`?\n"),
+        None => "\n".to_owned(),
+    };
+    let query = Query::new(name);
+    let (mentions, titles) = (query.mentions(), query.similar_titles());
+    if !mentions.is_empty() {
+        out += &suggestions("These pages mention it, best match first", &mentions);
+    } else if !titles.is_empty() {
+        out += &suggestions("These pages have a part of it in their title", &titles);
+    }
+    out + "Run `swarmlab docs` to list all pages."
+}
+
+fn suggestions(lead: &str, matches: &[Match]) -> String {
+    let shown = &matches[..matches.len().min(MAX_SUGGESTIONS)];
+    let width = name_width(shown.iter().map(|found| found.page));
+    let mut out = format!("\n{lead}:\n");
+    for Match { page, heading, .. } in shown {
+        let place = match heading {
+            Some(heading) => format!("{} > {heading}", page.title()),
+            None => page.title().to_owned(),
+        };
+        out += &row(page.name(), width, &place);
+    }
+    if matches.len() > shown.len() {
+        let _ = writeln!(out, "  and {} more", matches.len() - shown.len());
+    }
+    out + "\n"
 }
 
 fn conditions() -> String {

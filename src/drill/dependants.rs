@@ -1,8 +1,8 @@
 //! The services that are assumed to fail with a database. An application's code does not run, so no request shows that.
 //!
-//! A service is assumed to fail if its settings name the database and the two share a network, and so are the proxies
-//! in front of it. Caches are left out. The assumption only fills cells of the grid, and changes no finding or exit
-//! status.
+//! A service is assumed to fail if its settings name the database and the two share a network. The proxies in front
+//! of that service are assumed to fail too. Caches are left out. The assumption only fills cells of the grid, and
+//! changes no finding or exit status.
 
 use super::findings::is_taken_for_cache;
 use super::service::Service;

@@ -1,7 +1,7 @@
 //! Probability distributions over integers, and their syntax.
 //!
 //! `rand_distr` may call the platform's `exp` and `ln`, whose last bit varies. Every draw is therefore rounded to a whole
-//! number of its unit before it is used or added to another. docs/reference/workloads.md has the risk.
+//! number of its unit before it is used or added to another. Very rarely, a draw can still differ between platforms.
 
 use rand::RngExt;
 use rand_chacha::ChaCha8Rng;

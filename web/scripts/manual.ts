@@ -42,7 +42,7 @@ function withSiteLinks(root: string, page: string): string {
 /** These guides begin with a command of the binary, so the site first offers its own way to start. */
 const STARTS: Record<string, [label: string, address: string]> = {
   "docs/getting-started.md": ["Open the sandbox", "#sandbox"],
-  "docs/learning.md": ["Open lesson 1", "#lesson=1"],
+  "docs/course.md": ["Open lesson 1", "#lesson=1"],
 };
 
 function withStart(page: string, text: string): string {
@@ -74,7 +74,7 @@ function tableOfContents(root: string): string {
   )) {
     lines.push(`# ${group}`, ...[...row.matchAll(LINK)].map(([link]) => `- ${link}`));
   }
-  lines.push("- [Formats and corner cases]()");
+  lines.push("- [Formats and details]()");
   lines.push(...pagesIn(root, "docs/reference").map((page) => `  ${entry(root, page)}`));
   lines.push("# Development", entry(root, "CHANGELOG.md"), entry(root, "CONTRIBUTING.md"));
   lines.push(...pagesIn(root, "docs/internals").map((page) => `  ${entry(root, page)}`));

@@ -1,4 +1,4 @@
-// Takes the manual's screenshots of the built site and of HTML reports. See docs/internals/pictures.md.
+// Takes the manual's screenshots of the built site and of HTML reports. See docs/internals/testing.md.
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

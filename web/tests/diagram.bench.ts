@@ -1,4 +1,4 @@
-// Prints the frame rate in docs/internals/browser.md. Run it on an idle machine with `npm run bench`.
+// Prints the diagram's frame rate. Run it on an idle machine with `npm run bench`.
 
 import { openBusyCluster, slider } from "./pictures";
 import { click, expect, test } from "./support";

@@ -92,7 +92,9 @@ test("a message or a command that names a page links to it, at any width", async
     await page.locator("#prompt").focus();
     await run(page, `clear; docker run -d shop/${"a".repeat(length)}`);
     expect((await links.allInnerTexts()).join(" ")).toMatch(/^swarmlab\s+docs\s+images$/);
-    for (const link of await links.all()) await expect(link).toHaveAttribute("href", "manual/docs/images.html");
+    for (const link of await links.all()) {
+      await expect(link).toHaveAttribute("href", "manual/docs/reference/images.html");
+    }
   }
 });
 
@@ -108,5 +110,5 @@ test("the terminal UI links to the manual too", async ({ page }) => {
     page.context().waitForEvent("page"),
     page.mouse.click(box.x + 40, box.y + box.height / 2),
   ]);
-  await expect(manual.locator("main h1")).toHaveText(titleOf("shell"));
+  await expect(manual.locator("main h1")).toHaveText(titleOf("reference/shell"));
 });

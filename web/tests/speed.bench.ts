@@ -1,4 +1,4 @@
-// Prints the timings in docs/internals/browser.md. Run it on an idle machine with `npm run bench`.
+// Prints the page's timings. Run it on an idle machine with `npm run bench`.
 
 import { native, openSandbox, prompt, run, SCENARIOS, scenarioRunner, test } from "./support";
 

@@ -64,8 +64,8 @@ impl Report<'_> {
         })
     }
 
-    /// A route on which a placeholder has answered for a service of the stack, if that fails the drill. It is the only
-    /// untested thing that can, and only with `--strict`.
+    /// A route on which a placeholder has answered for a service of the stack, if that fails the drill. It does so only
+    /// with `--strict`. Nothing else that is untested fails a drill.
     pub(super) fn refused_placeholder(&self) -> Option<&Untested> {
         self.drill.untested.iter().find(|it| self.strict && it.reason == Reason::DockerProvider)
     }

@@ -1,7 +1,7 @@
 //! Generates the detours of a step: things that students do instead of, or before, following its solution.
 //!
-//! The basic detours are waiting, mistyping the solution, removing or rescaling a service, and replacing the swarm. The
-//! others, such as a misspelt image, a second swarm or a repaired fault, fail a lesson only in a strict course.
+//! The basic detours include waiting, mistyping the solution, removing or rescaling a service, and replacing the swarm.
+//! The others, such as a misspelt image, a second swarm or a repaired fault, fail a lesson only in a strict course.
 
 use crate::docker::{canonical_arguments, command_named};
 use crate::lesson::keep::{Inventory, Kind};

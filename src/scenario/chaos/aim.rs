@@ -177,8 +177,8 @@ impl<'a> Planner<'a> {
 
     /// The start and the length of a fault.
     ///
-    /// An aimed length has the mean `lasts` and a long tail: half are under 0.42 times that, and one in 16 is over
-    /// three times that.
+    /// The lengths of aimed faults have the mean `lasts` and a long tail. Half of them are shorter than 0.42 times the
+    /// mean, and one in 16 is longer than three times the mean.
     fn draw_times(&mut self, earliest: Duration) -> Option<(Duration, Duration)> {
         if self.chaos.timing == Timing::Uniform {
             return Some((earliest, random_duration(self.chaos.lasts, &mut self.rng)));

@@ -360,7 +360,7 @@ impl<'a> Audit<'a> {
         let is_chosen = |name: &String| {
             plan.variables.iter().any(|value| name == value || name.split([':', '/']).any(|part| part == value))
         };
-        // A spare definition is no misspelling if each image in use has one of exactly its own name.
+        // If every image in use has a definition of its own, an unused definition is a spare and not a misspelling.
         let has_spares = review.ledger.defines_all(&Vec::from_iter(plan.images.keys()));
         if !plan.images.keys().any(is_chosen) {
             // An image that only `--set` or `--vary` defines has no line, and was meant to be used.

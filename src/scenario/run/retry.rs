@@ -191,7 +191,7 @@ impl Interruption {
     /// A step that is one command whose change was applied counts as done. Any other step runs again only if it has
     /// changed nothing, has sent no requests, and cannot undo the change of a later step.
     ///
-    /// `None` while the service that its client was watching is still changing.
+    /// Returns `None` while the service that its client was watching is still changing.
     fn decide(&self, session: &Session, retries: &BTreeSet<usize>) -> Option<Decision> {
         let Some(commands) = &self.commands else { return Some(Decision::Broken("its effects are not known")) };
         let mut changes = self.changes(session);

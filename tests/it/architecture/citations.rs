@@ -1,8 +1,9 @@
-//! Every document and section that a comment cites, and every relative link in the manual, exists in the repository.
+//! Every document, section and page that a comment or a message cites exists, and so does the target of every link.
 
 use super::{assert_no_violations, collect};
 use crate::support::{root, run_program};
 use regex::Regex;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
@@ -55,6 +56,72 @@ fn pages(folders: &[&str]) -> Vec<PathBuf> {
     entries.map(|entry| entry.unwrap().path()).filter(|path| path.extension().is_some_and(|end| end == "md")).collect()
 }
 
+/// Adds the files in a folder and below, except for those that builds and test runs write.
+fn add_files(folder: &Path, files: &mut Vec<PathBuf>) {
+    const GENERATED: [&str; 6] = [".git", "target", "node_modules", "dist", "test-results", "playwright-report"];
+    for entry in std::fs::read_dir(folder).unwrap().map(Result::unwrap) {
+        if GENERATED.iter().any(|name| entry.file_name() == *name) {
+            continue;
+        }
+        if entry.file_type().unwrap().is_dir() {
+            add_files(&entry.path(), files);
+        } else {
+            files.push(entry.path());
+        }
+    }
+}
+
+fn repository_files() -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    add_files(root(), &mut files);
+    files
+}
+
+/// A page by its name, in a command or in the site's code.
+static PAGE_NAME: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r#"(?:swarmlab[\s\\]+docs |manualPage\(")([a-z][a-z/-]*)"#).unwrap());
+
+/// The rest of a line after the start of a comment, in any of the repository's languages.
+static COMMENT: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"(?://!?|#|\*) .*").unwrap());
+
+/// A page by its path.
+static PAGE_PATH: LazyLock<Regex> = LazyLock::new(|| Regex::new(r"docs/[a-z/-]+\.md").unwrap());
+
+/// The pages that a text names but `list` lacks, and the paths of pages in its comments that lead nowhere.
+fn missing_pages<'a>(text: &'a str, list: &str) -> Vec<&'a str> {
+    let names = PAGE_NAME.captures_iter(text).map(|found| found.get(1).unwrap().as_str());
+    let unlisted = names.filter(|name| !list.contains(&format!("  swarmlab docs {name} ")));
+    let comments = COMMENT.find_iter(text).map(|found| found.as_str());
+    let paths = comments.flat_map(|comment| PAGE_PATH.find_iter(comment)).map(|found| found.as_str());
+    unlisted.chain(paths.filter(|path| !root().join(path).exists())).collect()
+}
+
+#[test]
+fn every_page_that_a_message_or_a_comment_names_exists() {
+    let list = run_program(&["docs"]).stdout;
+    let mut problems = Vec::new();
+    for file in repository_files() {
+        let path = file.strip_prefix(root()).unwrap();
+        // The changelog and the files of earlier releases name former pages, and tests make up names.
+        if path.starts_with("tests") || path == "CHANGELOG.md" {
+            continue;
+        }
+        let Ok(text) = std::fs::read_to_string(&file) else { continue };
+        problems.extend(missing_pages(&text, &list).iter().map(|page| format!("{}: {page}", path.display())));
+    }
+    assert_no_violations("messages and comments name pages that exist", problems);
+}
+
+#[test]
+fn missing_pages_are_reported() {
+    let list = "  swarmlab docs lab  Lab commands";
+    assert!(missing_pages("see `swarmlab docs lab` or `swarmlab docs` # docs/ci.md", list).is_empty());
+    assert_eq!(missing_pages("`swarmlab \\\n  docs la`, manualPage(\"gone\")", list), ["la", "gone"]);
+    for marker in ["#", "key = 1 #", "//", "//!", "/**"] {
+        assert_eq!(missing_pages(&format!("{marker} See docs/gone.md."), list), ["docs/gone.md"]);
+    }
+}
+
 #[test]
 fn citations_resolve() {
     let mut sources = Vec::new();
@@ -81,23 +148,22 @@ fn broken_citations_are_reported() {
 #[test]
 fn pictures_are_in_the_folder_that_a_release_ships() {
     let picture = Regex::new(r"\]\(([^):]+\.(?:svg|png|cast))\)").unwrap();
-    let mut linked = std::collections::BTreeSet::new();
+    let mut linked = BTreeSet::new();
     for page in pages(&[".", "docs", "docs/internals", "docs/reference"]) {
         for found in picture.captures_iter(&std::fs::read_to_string(&page).unwrap()) {
             linked.insert(page.with_file_name(&found[1]).canonicalize().unwrap());
         }
     }
-    let stored = std::fs::read_dir(root().join("images")).unwrap();
-    assert_eq!(linked, stored.map(|entry| entry.unwrap().path().canonicalize().unwrap()).collect());
+    let stored = std::fs::read_dir(root().join("images")).unwrap().map(|entry| entry.unwrap().path());
+    let pictures = stored.filter(|path| !path.ends_with("make"));
+    assert_eq!(linked, pictures.map(|path| path.canonicalize().unwrap()).collect());
 }
 
 #[test]
 fn relative_links_resolve() {
     let link = Regex::new(r"\]\(([^):# ]*)(?:#([^) ]+))?\)").unwrap();
     let mut problems = Vec::new();
-    for page in
-        pages(&[".", "docs", "docs/internals", "docs/internals/model", "docs/reference", "lessons", "scenarios"])
-    {
+    for page in repository_files().into_iter().filter(|path| path.extension().is_some_and(|end| end == "md")) {
         let text = std::fs::read_to_string(&page).unwrap();
         let broken = link.captures_iter(&text).filter(|found| {
             let target = if found[1].is_empty() { page.clone() } else { page.with_file_name(&found[1]) };
@@ -105,15 +171,15 @@ fn relative_links_resolve() {
         });
         problems.extend(broken.map(|found| format!("{}: {}", page.display(), &found[0])));
     }
-    assert_no_violations("links in the manual point to files and headings that exist", problems);
+    assert_no_violations("links in Markdown files point to files and headings that exist", problems);
 }
 
 #[test]
 fn the_program_lists_and_prints_every_page_of_the_manual() {
     let list = run_program(&["docs"]).stdout;
-    for page in pages(&["docs", "docs/internals", "docs/internals/model"]) {
-        let name = page.strip_prefix(root().join("docs")).unwrap().with_extension("");
-        let name = name.to_string_lossy().replace('\\', "/");
+    for page in pages(&["docs", "docs/internals", "docs/internals/model", "docs/reference"]) {
+        let path = page.strip_prefix(root().join("docs")).unwrap().with_extension("");
+        let name = path.to_string_lossy().replace('\\', "/").replace("internals/", "").replace("reference/", "");
         assert!(list.contains(&format!("swarmlab docs {name} ")), "{name} is not listed");
         assert_eq!(run_program(&["docs", &name]).stdout, std::fs::read_to_string(&page).unwrap());
     }

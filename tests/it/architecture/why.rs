@@ -1,4 +1,4 @@
-//! Layering inside `observe::why`: a folder uses only those before it. Follows docs/internals/why.md.
+//! Layering inside `observe::why`: a folder uses only those before it. Follows src/observe/why.rs.
 
 use super::order::{modules_used, sources_in, upward_uses};
 use super::{Source, assert_no_violations};

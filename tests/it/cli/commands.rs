@@ -493,7 +493,7 @@ fn docs_lists_its_pages_and_the_reference_scenario_runs() {
         ("lab", &["| `partition ", "clock HOST"]),
         ("scenario", &["[[expect]]"]),
         ("conditions", &["`services[NAME].running`", "`answer("]),
-        ("scenarios", &["[[expect]]"]),
+        ("ci", &["[[expect]]"]),
         ("recovery", &["--force-new-cluster"]),
         ("keys", &["`Space`"]),
         ("limits", &["| Hosts | 5000 |"]),

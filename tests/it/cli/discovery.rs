@@ -125,9 +125,9 @@ fn a_page_goes_to_the_pager_and_is_printed_if_that_fails() {
 fn a_paged_guide_is_wrapped_and_keeps_every_word() {
     let sandbox = Sandbox::empty("discovery-reflow");
     let pager = [("PAGER", "cat > paged.md; echo finished")];
-    Pty::spawn_with(false, &sandbox.0, &sandbox.0, &["docs", "scenarios"], &pager).wait_for_text("finished");
+    Pty::spawn_with(false, &sandbox.0, &sandbox.0, &["docs", "ci"], &pager).wait_for_text("finished");
     let paged = sandbox.read("paged.md");
-    let page = sandbox.ok("docs scenarios", "");
+    let page = sandbox.ok("docs ci", "");
     assert!(paged.split_whitespace().eq(page.split_whitespace()));
     assert!(paged.split("```").skip(1).step_by(2).eq(page.split("```").skip(1).step_by(2)));
     let mut prose = paged.split("```").step_by(2).flat_map(str::lines);

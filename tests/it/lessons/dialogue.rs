@@ -27,17 +27,16 @@ fn screen(lab: &mut Lab) -> String {
 #[test]
 fn the_course_uses_its_glossary_and_links_to_docker() {
     let course = course();
-    let page = |name: &str| std::fs::read_to_string(root().join("docs").join(name)).unwrap();
+    let glossary = std::fs::read_to_string(root().join("docs/glossary.md")).unwrap();
     let english = sources().into_iter().filter(|(path, _)| path.ends_with("/en.toml"));
     let english: String = english.map(|(_, text)| text.to_lowercase()).collect();
     for term in course.glossary.values() {
         let name = &term.name[&Locale::ENGLISH];
         assert!(english.contains(&name.to_lowercase()), "no lesson mentions {name}");
         let row = format!("| {name} | {} | {} |", term.about[&Locale::ENGLISH], term.name[&Locale::RUSSIAN]);
-        assert!(page("glossary.md").contains(&row), "docs/glossary.md lacks {row}");
+        assert!(glossary.contains(&row), "docs/glossary.md lacks {row}");
     }
     for entry in &course.lessons {
-        assert!(page("teaching.md").contains(&entry.words[&Locale::ENGLISH].title), "{}", entry.id);
         for text in entry.words.values() {
             assert!(text.recap.iter().any(|line| line.contains("https://docs.docker.com/")), "{}", entry.id);
         }

@@ -1,6 +1,6 @@
 //! `grade --gradebook`: from an LMS's export back to its importer.
 //!
-//! The two importers here apply the rules that docs/reference/grading.md lists. No real LMS takes part.
+//! The two importers here apply the rules that src/lesson/grade/export.rs lists. No real LMS takes part.
 
 use super::gradebook::{WRONG_GUESS, class_of};
 use crate::support::sandbox::Sandbox;

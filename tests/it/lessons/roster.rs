@@ -197,7 +197,7 @@ fn a_course_that_only_adds_incidents_grades_them() {
 #[ignore = "slow"]
 #[cfg(unix)]
 fn the_ci_step_of_the_manual_passes_only_the_students_own_finished_lesson() {
-    let manual = std::fs::read_to_string(root().join("docs/reference/grading.md")).unwrap();
+    let manual = std::fs::read_to_string(root().join("docs/reference/gradebooks.md")).unwrap();
     let step = manual.split_once("  run: |\n").unwrap().1.split_once("```").unwrap().0;
     let sandbox = Sandbox::empty("autograder");
     let passes = |student: &str| {

@@ -160,7 +160,7 @@ fn run_blocks(sandbox: &Sandbox, page: &str) -> Result<(), String> {
 }
 
 /// Runs the examples of a page, and returns the folder with the files that they have written.
-pub(super) fn run_page(page: &str) -> Sandbox {
+fn run_page(page: &str) -> Sandbox {
     let text = std::fs::read_to_string(root().join(page)).unwrap();
     let sandbox = Sandbox::empty(&format!("manual-{}", page.replace('/', "-")));
     run_blocks(&sandbox, &text).unwrap_or_else(|problem| panic!("{page}: {problem}"));

@@ -6,10 +6,10 @@ mod animation;
 mod examples;
 #[cfg(unix)]
 mod hints;
+mod search;
 
 use crate::support::sandbox::Sandbox;
 use crate::support::{root, run_program};
-use examples::run_page;
 
 /// Compares a checked-in file with what the program produces now.
 fn assert_current(path: &str, expected: &str) {
@@ -71,22 +71,44 @@ fn the_names_of_pages_and_of_subcommands_find_their_text() {
     let sandbox = Sandbox::empty("page-names");
     for (name, word) in [
         ("architecture", "Fingerprint"),
-        ("containers", "health check"),
+        ("images", "health check"),
         ("grading", "--roster"),
-        ("incidents", "diagnose"),
+        ("incident", "diagnose"),
         ("install", "cargo install"),
         ("model/cli", "docker"),
         ("model/control-plane", "scheduler"),
         ("model/networking", "VXLAN"),
         ("model/raft-and-security", "Raft"),
-        ("proxies", "Traefik"),
+        ("reference/images.md#traefik", "Traefik"),
+        ("../fidelity.md", "Not modelled"),
+        ("shell", "--share"),
+        ("present", "swarmlab present"),
         ("docs/recovery.md", "--force-new-cluster"),
-        ("reference/grading", "--gradebook"),
+        ("reference/gradebooks", "--gradebook"),
         ("why", "why"),
         ("learn", "swarmlab learn"),
         ("grade", "swarmlab grade"),
         ("sweep", "swarmlab sweep"),
     ] {
         assert!(sandbox.ok(&format!("docs {name}"), "").contains(word), "{name}");
+    }
+}
+
+#[test]
+fn the_plan_of_the_course_has_the_duration_and_the_prerequisites_of_each_lesson() {
+    let read = |path: &str| std::fs::read_to_string(root().join(path)).unwrap();
+    let page = read("docs/lecturing.md");
+    let course: toml::Table = read("lessons/course.toml").parse().unwrap();
+    let lessons = course["lesson"].as_array().unwrap();
+    for (number, entry) in (1..).zip(lessons) {
+        let id = entry["id"].as_str().unwrap();
+        let lesson: toml::Table = read(&format!("lessons/{number:02}-{id}/lesson.toml")).parse().unwrap();
+        let minutes = lesson["minutes"].as_integer().unwrap();
+        let ids = entry.get("needs").and_then(toml::Value::as_array).cloned().unwrap_or_default();
+        let earlier = (1..).zip(lessons).filter(|(_, other)| ids.contains(&other["id"]));
+        let needs: Vec<String> = earlier.map(|(number, _): (u32, _)| number.to_string()).collect();
+        let needs = if needs.is_empty() { "None".to_owned() } else { needs.join(", ") };
+        let row = format!("| {number} | {minutes} | {needs} |");
+        assert!(page.contains(&row), "docs/lecturing.md lacks {row}");
     }
 }

@@ -161,7 +161,7 @@ fn a_sweep_finds_a_hung_update_that_fixed_ties_hide() {
 #[ignore = "slow"]
 fn the_manuals_recovery_check_needs_a_running_replacement() {
     let sandbox = cases("manual");
-    let page = std::fs::read_to_string(root().join("docs/scenarios.md")).unwrap();
+    let page = std::fs::read_to_string(root().join("docs/ci.md")).unwrap();
     let (_, example) = page.split_once("# file: failover.toml").unwrap();
     for fault in ["kill w1", "partition w1 | m1 m2 m3 w2"] {
         for (flags, verdict) in [("--detach", "held"), ("--detach --replicas-max-per-node 1", "failed")] {

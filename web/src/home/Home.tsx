@@ -68,8 +68,8 @@ export function Home({ app }: { app: App }) {
         {t("footer")} {app.worksOffline.value && <span id="offline">{t("offline")}</span>}
         <div class="footer-links">
           <a href={manualPage("install")}>{t("manual_install")}</a>
-          <a href={manualPage("learning")}>{t("manual_learning")}</a>
-          <a href={manualPage("teaching")}>{t("manual_teaching")}</a>
+          <a href={manualPage("course")}>{t("manual_learning")}</a>
+          <a href={manualPage("lecturing")}>{t("manual_teaching")}</a>
           <a href="LICENSES.txt">{t("licences")}</a>
         </div>
       </footer>

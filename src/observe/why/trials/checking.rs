@@ -158,7 +158,7 @@ fn lasting_harm(search: &mut Search<'_>, trial: &Trial) -> Parts {
         let unavoidable = search.outcome(alone);
         search.tolerated.merge(&unavoidable);
     }
-    // On a copy that has not settled, other harm may still pass, so it is not held against the command.
+    // On a copy that has not settled, harm may still be temporary, so only lost data counts against the command.
     let can_tell = alone.is_ok() && trial.has_settled();
     let mut worsened = search.worsened(&harm);
     // Data that was left behind does not come back with time.

@@ -81,7 +81,7 @@ fn parses_documented_forms() {
 /// The verb accepts all keys in docs/reference/images.md except those for the command and the logs.
 #[test]
 fn the_verb_image_takes_the_keys_of_a_scenario() {
-    let page = include_str!("../../../../docs/reference/image-details.md");
+    let page = include_str!("../../../../docs/reference/images.md");
     let part = page.split("## Behaviour keys").nth(1).and_then(|part| part.split("\n#").next()).unwrap();
     let keys = part.lines().filter_map(|line| line.strip_prefix("| `")?.split(" |").next());
     let keys: Vec<&str> = keys.flat_map(|cell| cell.split(", ")).map(|key| key.trim_matches('`')).collect();

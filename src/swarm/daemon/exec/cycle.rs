@@ -1,6 +1,6 @@
 //! Detects a script whose state repeats, so that its iterations need not be run.
 //!
-//! A loop with a counter never repeats. One that uses DNS, other containers or the clock, or that writes files, depends
+//! The state of a loop with a counter never repeats. One that uses DNS, other containers or the clock, or that writes files, depends
 //! on more than its own state, so it also runs in full.
 
 use crate::engine::{Duration, Time};

@@ -188,7 +188,18 @@ fn every_released_flag_field_page_and_presentation_exists() {
     assert_flags(&sandbox);
     assert_fields(&sandbox);
     for page in sandbox.read("expected/pages.txt").lines() {
-        sandbox.ok(&format!("docs {page}"), "");
+        // These pages were merged into others, which the error lists.
+        let successor = match page {
+            "teaching" => "lecturing",
+            "scenarios" => "ci",
+            "performance" => "testing",
+            _ => {
+                sandbox.ok(&format!("docs {page}"), "");
+                continue;
+            }
+        };
+        let error = sandbox.run(&format!("docs {page}"), "").stderr;
+        assert!(error.contains(&format!("swarmlab docs {successor} ")), "{error}");
     }
     for name in ["quorum-loss", "partition", "rollback", "node-failure"] {
         sandbox.ok(&format!("check demo-{name}"), "");

@@ -100,7 +100,7 @@ fn a_plain_registry_container_is_not_on_the_loopback_of_other_nodes() {
 
 #[test]
 fn the_manual_example_works() {
-    let example = include_str!("../../../../docs/images.md").split("```").nth(1).unwrap();
+    let example = include_str!("../../../../docs/reference/images.md").split("```").nth(1).unwrap();
     let commands: Vec<&str> = example.lines().filter_map(|line| line.strip_prefix("$ ")).collect();
     assert!(run(&mut Lab::new(1, 1), &commands.join("\n")).ends_with("\nhello\n"));
 }

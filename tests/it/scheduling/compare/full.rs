@@ -181,7 +181,7 @@ fn the_fill_experiment_runs_on_files_in_the_published_layout() {
         sandbox.copy_in(&root().join(folder), ".");
     }
     sandbox.write("openb_node_list_gpu_node.csv", &sandbox.read("openb_node_list_all_node.csv"));
-    let page = std::fs::read_to_string(root().join("docs/reference/workloads.md")).unwrap().replace("\\\n", "");
+    let page = std::fs::read_to_string(root().join("docs/reference/experiments.md")).unwrap().replace("\\\n", "");
     let command = page.lines().find_map(|line| line.strip_prefix("swarmlab compare fill.toml")).unwrap();
     let runs = rows(&sandbox.ok(&format!("compare fill.toml {command} --set duration=1m --strict --csv -"), ""));
     assert_eq!(column(&runs, "policy")[..4], ["random", "dotprod", "packing", "bestfit"]);
