@@ -1,6 +1,7 @@
 //! Files and flags of released versions keep working, also after the model or a lesson changes.
 
 mod earlier_rules;
+mod release_2744995;
 mod release_2a8c478;
 mod release_2c2dd41;
 mod release_2db997a;
@@ -69,6 +70,14 @@ fn assert_json(sandbox: &Sandbox, command: &str, expected: &str) {
     let old = serde_json::from_str(&sandbox.read(&format!("expected/{expected}.json"))).unwrap();
     let new = serde_json::from_str(&sandbox.ok(&format!("{command} --json -"), "")).unwrap();
     assert_compatible(&old, &new, "", &|key| STABLE.contains(&key));
+}
+
+fn report(sandbox: &Sandbox, command: &str) -> Value {
+    sandbox.ok(&format!("{command} --json -"), "").parse().unwrap()
+}
+
+fn policies(report: &Value) -> Vec<&str> {
+    report["policies"].as_array().unwrap().iter().map(|policy| policy["name"].as_str().unwrap()).collect()
 }
 
 /// Compares a JSON report with the file of the same name in `expected/`.

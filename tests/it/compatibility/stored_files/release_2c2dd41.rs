@@ -1,23 +1,15 @@
 //! Tests for each row of tests/compat/2c2dd41/README.md.
 
 use super::release_71a8730::assert_grade;
-use super::{assert_csv_rows, assert_flags, result};
+use super::{assert_csv_rows, assert_flags, policies, report, result};
 use crate::support::root;
 use crate::support::sandbox::Sandbox;
-use serde_json::{Value, json};
+use serde_json::json;
 
 fn fixtures(name: &str) -> Sandbox {
     let sandbox = Sandbox::empty(&format!("compat-2c2dd41-{name}"));
     sandbox.copy_in(&root().join("tests/compat/2c2dd41"), ".");
     sandbox
-}
-
-fn report(sandbox: &Sandbox, command: &str) -> Value {
-    sandbox.ok(&format!("{command} --json -"), "").parse().unwrap()
-}
-
-fn policies(report: &Value) -> Vec<&str> {
-    report["policies"].as_array().unwrap().iter().map(|policy| policy["name"].as_str().unwrap()).collect()
 }
 
 /// Checks the answers of a lab in `policy/`, before and after it is continued in its file.
