@@ -18,7 +18,7 @@ jobs:
       fail-fast: false
       matrix:
         # Together, the groups are `.ci/run --all`.
-        group: ${{ fromJSON(inputs.all && '["lints", "model", "site", "toolchains"]' || '[""]') }}
+        group: ${{ fromJSON(inputs.all && '["lints", "model", "site", "toolchains", "release"]' || '[""]') }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ inputs.all && 240 || 90 }}
     env:

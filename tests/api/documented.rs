@@ -1,4 +1,5 @@
-//! Uses each Rust name that the manual and `cargo doc` show.
+//! Uses each Rust name that the manual and `cargo doc` show. `.ci/api` compiles this file with the documented
+//! dependency, and `tests/it` runs it.
 
 use swarmlab::engine::{Duration, Time};
 use swarmlab::scenario::run::Options;
@@ -47,7 +48,7 @@ fn an_error_says_what_failed_and_how_to_repeat_it() {
 }
 
 /// Its stack file is in `[files]`.
-const SCENARIO: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/scenario/deploy.toml");
+const SCENARIO: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/api/scenario/deploy.toml");
 
 fn run(text: &str, options: &Options) -> Outcome {
     Plan::parse(SCENARIO, text).unwrap_or_else(|errors| panic!("{}", errors.render())).run(options)

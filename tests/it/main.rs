@@ -4,6 +4,8 @@
 
 #![cfg_attr(not(target_os = "linux"), allow(dead_code, unused_imports, reason = "some tests need Unix or Linux"))]
 
+#[path = "../api/documented.rs"]
+mod api;
 mod architecture;
 mod cases;
 mod cli;

@@ -1,7 +1,7 @@
 //! `.ci/run` skips a stage only if it has passed on the same inputs, and a release needs only its required platform.
 
-use crate::support::root;
 use crate::support::sandbox::Sandbox;
+use crate::support::{compiled, root};
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
@@ -12,18 +12,19 @@ struct Checkout(Sandbox);
 impl Checkout {
     fn new(name: &str) -> Self {
         let sandbox = Sandbox::empty(&format!("ci-{name}"));
-        for file in [".ci/run", ".ci/stages", ".ci/install-rust", ".ci/rust-version"] {
-            sandbox.copy_in(&root().join(file), file);
+        for file in ["run", "stages", "install-rust", "record-times", "rust-version", "test-folder"] {
+            let file = format!(".ci/{file}");
+            sandbox.copy_in(&root().join(&file), &file);
+            std::fs::set_permissions(sandbox.0.join(file), std::fs::Permissions::from_mode(0o755)).unwrap();
         }
         sandbox.write(".gitignore", "/target\n");
         sandbox.write("src/lib.rs", "one");
-        std::fs::set_permissions(sandbox.0.join(".ci/install-rust"), std::fs::Permissions::from_mode(0o755)).unwrap();
         let checkout = Self(sandbox);
         for tool in ["rustc", "rustup", "docker", "node", "python3"] {
             checkout.script(&format!("bin/{tool}"), "echo $VERSION");
         }
         checkout.script("bin/cargo", "eval \"$BUILD\"");
-        for stage in [".ci/same-features", ".ci/chaos"] {
+        for stage in [".ci/same-features", ".ci/chaos", ".ci/real-swarm", ".ci/scaling", "target/ci/debug/swarmlab"] {
             checkout.script(stage, "touch target/ran; eval \"$ACTION\"");
         }
         for arguments in [["init", "-q"], ["add", "."]] {
@@ -57,6 +58,17 @@ impl Checkout {
         }
         assert_eq!(String::from_utf8_lossy(&output.stdout).contains("skipped"), !has_run);
         if has_run { Outcome::Passed } else { Outcome::Skipped }
+    }
+
+    /// The stages that a successful run has not skipped, in alphabetical order and without the build.
+    fn stages_run(&self, arguments: &str) -> Vec<String> {
+        let output = self.command("bash").arg(".ci/run").args(arguments.split(' ')).output().unwrap();
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        let times = self.0.read("target/ci/logs/times");
+        let passed = times.lines().filter(|line| line.ends_with("passed") && !line.starts_with("build "));
+        let mut stages = Vec::from_iter(passed.map(|line| line.split(' ').next().unwrap().to_owned()));
+        stages.sort();
+        stages
     }
 }
 
@@ -101,6 +113,92 @@ fn a_stage_of_the_model_needs_a_current_binary_but_not_the_manual() {
     assert_eq!(checkout.run("features", &[]), Outcome::Passed);
     checkout.0.write("docs/scenario.schema.json", "{}");
     assert_eq!(checkout.run("chaos", &[]), Outcome::Passed);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_stage_of_the_binary_depends_on_the_product_and_its_own_data() {
+    let checkout = Checkout::new("scopes");
+    let all = "chaos lessons recordings scaling";
+    let cases = [
+        ("src/lib.rs", all),
+        ("locales/en/why.ftl", all),
+        ("lessons/course.toml", all),
+        ("a-new-folder/file", all),
+        (".ci/run", all),
+        (".ci/chaos", "chaos"),
+        ("tests/chaos/new.toml", "chaos"),
+        ("benches/shapes/new.toml", "scaling"),
+        ("tests/recordings/real-swarm/new.jsonl", "recordings"),
+        ("tests/real-swarm/judge.py", "recordings"),
+        ("README.md", "recordings"),
+        ("docs/internals/conformance.md", "recordings"),
+        ("tests/it/main.rs", ""),
+        ("web/src/main.ts", ""),
+        (".ci/same-features", ""),
+    ];
+    for (file, expected) in cases {
+        let text = std::fs::read_to_string(checkout.0.0.join(file)).unwrap_or_default();
+        checkout.0.write(file, &(text + "\n"));
+        assert_eq!(checkout.stages_run(all).join(" "), expected, "{file}");
+    }
+}
+
+/// The folders that the scope `product` leaves out may be embedded only by tests.
+#[test]
+fn the_binary_embeds_nothing_that_its_stages_ignore() {
+    let ignored = compiled(r#"include_\w+!\(".*(\.\.|_DIR)/(\.ci|\.github|benches|snapshots|tests|web|docs/.*\.md")"#);
+    for source in super::sources().iter().filter(|source| !source.is_test()) {
+        let mut code = source.text.lines().take(source.code().count());
+        assert_eq!(code.find(|line| ignored.is_match(line)), None, "{}", source.path);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_full_loops_run_each_integration_test_once() {
+    let checkout = Checkout::new("loops");
+    for folder in ["cli", "support", "why"] {
+        checkout.0.write(&format!("tests/it/{folder}/mod.rs"), "");
+    }
+    let tests = ["api::a", "cli::why::b", "top", "why::c", "why::c_too"];
+    let cargo = format!(
+        r#"case "$*" in *--no-run) ;; *--list*) printf '%s: test\n' {};; *) echo "$*" >> target/calls;; esac"#,
+        tests.join(" ")
+    );
+    checkout.script("bin/cargo", &cargo);
+    assert_eq!(checkout.stages_run("full-loops"), ["loops-cli", "loops-other", "loops-support", "loops-why"]);
+    let calls = checkout.0.read("target/calls");
+    let selections = Vec::from_iter(calls.lines().map(|call| call.split_once("--exact ").unwrap().1));
+    assert_eq!(selections, ["api::a top", "cli::why::b", "why::c why::c_too"]);
+
+    checkout.script("bin/cargo", r#"case "$*" in *--list*) exit 1;; esac"#);
+    assert_eq!(checkout.run("loops-why", &[]), Outcome::Failed);
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_workflows_groups_are_a_release_whose_times_can_be_recorded() {
+    let checkout = Checkout::new("times");
+    checkout.0.write("Cargo.toml", "[package]\nversion = \"1.2.3\"\n");
+    for stage in ["api", "engine-api", "lint-scripts", "lint-workflows", "web"] {
+        checkout.script(&format!(".ci/{stage}"), "true");
+    }
+    let record = || checkout.command("bash").arg(".ci/record-times").output().unwrap().status.success();
+    let workflow = std::fs::read_to_string(root().join(".github/workflows/checks.yml")).unwrap();
+    let groups: Vec<String> = serde_json::from_str(workflow.split('\'').nth(1).unwrap()).unwrap();
+    let stages = checkout.stages_run(&groups.join(" "));
+    assert_eq!(checkout.stages_run("--fresh --all"), stages);
+    assert!(record());
+    let table = checkout.0.read(".ci/times/1.2.3.txt");
+    assert!(stages.iter().all(|stage| table.contains(&format!("\n{stage} "))), "{table}");
+
+    // The table is no input, and only a complete run that has passed replaces it.
+    assert_eq!(checkout.stages_run("lints model site toolchains"), [""; 0]);
+    assert!(!record());
+    assert_eq!(checkout.run("--fresh --all", &[("ACTION", "exit 1")]), Outcome::Failed);
+    assert!(!record());
+    assert_eq!(checkout.0.read(".ci/times/1.2.3.txt"), table);
 }
 
 #[test]
