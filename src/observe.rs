@@ -33,6 +33,7 @@ pub mod why;
 pub mod words;
 mod world;
 
+use crate::swarm::api::ErrorCause;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -145,6 +146,7 @@ pub struct Task {
     pub message: Text,
     /// Why it failed; empty otherwise.
     pub error: Text,
+    pub(crate) cause: ErrorCause,
     /// Its image.
     pub image: Text,
     /// The version of its service's specification.

@@ -10,6 +10,7 @@ use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::observe::release::{Progress, Release, ReleaseState};
 use crate::observe::{self, Root, Task, View, WorldView};
+use crate::swarm::api::ErrorCause;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::health::HealthStatus;
 use crate::swarm::object::{ContainerId, TaskState};
@@ -80,6 +81,8 @@ pub(super) struct ServiceResult {
     pub pending: bool,
     /// The error of that task, or of one that failed.
     pub problem: String,
+    /// The cause of that problem, if there is one.
+    pub(crate) problem_cause: Option<ErrorCause>,
     /// The host of each ready task, before the disruption and at the end.
     pub hosts_before: Vec<String>,
     pub hosts: Vec<String>,
@@ -540,6 +543,10 @@ impl<'a> Meter<'a> {
                 None if unhealthy => "its containers are unhealthy".into(),
                 None if completed => "its command exits with status 0".into(),
                 None => String::new(),
+            },
+            problem_cause: match pending.or(failed) {
+                Some(task) => Some(task.cause.clone()),
+                None => (unhealthy || completed).then_some(ErrorCause::Exited { is_unhealthy: unhealthy }),
             },
             hosts_before,
             hosts: names(ready),

@@ -8,6 +8,7 @@
 //!
 //! Source: moby `api/types`, version 1.55 (engine 29.7.2); cli.md §3.4, §5, control-plane.md §1.
 
+mod cause;
 mod cluster;
 mod container;
 mod container_spec;
@@ -34,6 +35,7 @@ mod task;
 pub(crate) mod template;
 pub mod time;
 
+pub(crate) use cause::{ConnectError, ErrorCause, PullFailure};
 pub use cluster::*;
 pub use container::*;
 pub use container_spec::*;
@@ -494,27 +496,29 @@ impl Response {
 }
 
 /// A daemon error, which the client prints after `Error response from daemon: `.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
 pub struct ApiError {
     /// The HTTP status.
     pub status: u16,
     /// The message, including the gRPC prefix where Docker shows one.
     pub message: String,
+    pub(crate) cause: ErrorCause,
 }
 
 impl ApiError {
     /// An error of the engine itself (no gRPC wrapping).
     pub fn new(status: u16, message: impl Into<String>) -> Self {
-        Self { status, message: message.into() }
+        Self { status, message: message.into(), cause: ErrorCause::Other }
+    }
+
+    pub(crate) fn because(self, cause: ErrorCause) -> Self {
+        Self { cause, ..self }
     }
 
     /// An error that came from SwarmKit over gRPC: `rpc error: code = CODE desc = TEXT`.
     pub fn grpc(code: Code, description: impl AsRef<str>) -> Self {
-        Self {
-            status: code.http_status(),
-            message: format!("rpc error: code = {code:?} desc = {}", description.as_ref()),
-        }
+        Self::new(code.http_status(), format!("rpc error: code = {code:?} desc = {}", description.as_ref()))
     }
 }
 
@@ -563,7 +567,7 @@ pub enum NoAnswer {
 pub type Answer = Result<Response, Failure>;
 
 /// Why there is no [`Response`].
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Failure {
     /// The daemon returned an error.
     Api(ApiError),

@@ -18,6 +18,7 @@ mod resource;
 mod service;
 mod spec;
 mod task;
+mod task_error;
 #[cfg(test)]
 pub(crate) mod testing;
 
@@ -31,6 +32,7 @@ pub use resource::*;
 pub use service::*;
 pub use spec::*;
 pub use task::*;
+pub use task_error::TaskError;
 
 use crate::engine::Time;
 

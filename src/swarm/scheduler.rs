@@ -37,6 +37,7 @@ pub(crate) mod tests;
 mod ties;
 
 pub use super::object::constraint::Constraint;
+use crate::swarm::object::TaskError;
 pub use explain::{NodeVerdict, Verdict};
 pub use filter::Filter;
 pub(crate) use moves::MovePlanner;
@@ -503,6 +504,7 @@ impl Scheduler {
             Shortage::Rejected(rejection) => (rejection.error.clone(), Some(rejection)),
             Shortage::Exhausted(rejections) => (no_suitable_node(rejections), None),
         };
+        let err = TaskError::from(err);
         for &key in unplaced {
             let Some(task) = tx.state().tasks.get(key).cloned() else { continue };
             put_unplaceable(&task, &err, tx);
@@ -512,7 +514,7 @@ impl Scheduler {
 }
 
 /// Sets a task's scheduling error, unless it is unchanged.
-fn put_unplaceable(task: &Task, err: &Arc<str>, tx: &mut Transaction) {
+fn put_unplaceable(task: &Task, err: &TaskError, tx: &mut Transaction) {
     if task.status.err.as_ref() != Some(err) {
         let mut unplaceable = task.clone();
         unplaceable.status.err = Some(err.clone());

@@ -144,7 +144,7 @@ impl Filter {
                     node: node.clone().unwrap_or_default(),
                     state: state.as_str().into(),
                     desired: desired.as_str().into(),
-                    error: err.clone().unwrap_or_default(),
+                    error: err.as_ref().map(|error| error.text().clone()).unwrap_or_default(),
                     ..Task::default()
                 };
                 self.evaluate(world, |view| view.tasks = Some(Arc::new(vec![task])))

@@ -13,7 +13,7 @@ use crate::drill::experiment::Kind;
 use crate::drill::findings::{Finding, migration};
 use crate::drill::measure::ServiceResult;
 use crate::drill::service::Service;
-use crate::swarm::api::Mount;
+use crate::swarm::api::{ErrorCause, Mount};
 use serde_json::{Value, json};
 
 /// A service with one of these words in its name, image or command probably must not run twice.
@@ -463,7 +463,7 @@ impl Advisor<'_> {
             )
         };
         let cause = self.drill.failed.get(&self.service.name).cloned().flatten().unwrap_or_default().to_lowercase();
-        match self.result.problem.as_str() {
+        match self.result.problem_cause {
             _ if self.result.pending => self.placement(),
             _ if cause.contains(UNUSED_MOUNT) => Advice::without_fix(
                 "volumes",
@@ -502,12 +502,13 @@ impl Advisor<'_> {
                     false => Advice::without_fix("tmpfs", &format!("`docker stack deploy` ignores `tmpfs`; {mount}")),
                 }
             }
-            error if error.is_empty() || error.contains("unhealthy") => check("healthcheck", "the health check"),
-            error if error.contains("exit") || error.contains("exec") => {
+            None | Some(ErrorCause::Exited { is_unhealthy: true }) => check("healthcheck", "the health check"),
+            Some(ErrorCause::Exited { is_unhealthy: false } | ErrorCause::Exec) => {
                 check("command", "the command, the required variables and the memory limit")
             }
-            error if error.contains("mount") => Advice::without_fix("volumes", "correct the mount"),
-            _ => check("image", "the image name and tag"),
+            Some(ErrorCause::Mount) => Advice::without_fix("volumes", "correct the mount"),
+            Some(ErrorCause::Pull(_)) => check("image", "the image name and tag"),
+            Some(ErrorCause::Other) => check("", "what its error names"),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
+use crate::swarm::api::ErrorCause;
 use crate::swarm::object::{NodeKey, ServiceKey, Task, TaskKey, TaskState};
 use crate::swarm::store::State;
 use crate::swarm::world::World;
@@ -86,22 +87,18 @@ pub(crate) fn failed_tasks(world: &World) -> Vec<Text> {
 }
 
 fn reason(world: &World, state: &State, task: &Task) -> Text {
-    let error = task.status.err.as_deref().unwrap_or(task.status.message);
     let node = task.node.and_then(|node| state.nodes.get(node));
     let container = node.and_then(|node| world.host(node.host).engine.container_of(task.key));
-    let is_pull = error.starts_with("failed to resolve reference");
     if container.is_some_and(|container| container.oom_killed) {
-        t!(picture_out_of_memory)
-    } else if error.ends_with("unhealthy container") {
-        t!(picture_unhealthy)
-    } else if error.starts_with("task: non-zero exit") {
-        t!(picture_exit, code = task.status.exit_code)
-    } else if is_pull && error.ends_with("not found") {
-        t!(picture_image_not_found)
-    } else if is_pull || error.starts_with("pull access denied") {
-        t!(picture_pull_failed)
-    } else {
+        return t!(picture_out_of_memory);
+    }
+    let Some(error) = &task.status.err else { return task.status.message.into() };
+    match error.cause() {
+        ErrorCause::Exited { is_unhealthy: true } => t!(picture_unhealthy),
+        ErrorCause::Exited { is_unhealthy: false } => t!(picture_exit, code = task.status.exit_code),
+        ErrorCause::Pull(failure) if failure.is_not_found() => t!(picture_image_not_found),
+        ErrorCause::Pull(_) => t!(picture_pull_failed),
         // Go wraps errors from the outside in, so the first clause says what failed.
-        error.split(": ").next().unwrap_or(error).into()
+        ErrorCause::Mount | ErrorCause::Exec | ErrorCause::Other => error.split(": ").next().unwrap_or(error).into(),
     }
 }

@@ -7,9 +7,10 @@
 
 use super::{AgentOutbox, AgentTimer};
 use crate::engine::{Duration, Time};
+use crate::swarm::api::ErrorCause;
 use crate::swarm::dispatcher::Report;
 use crate::swarm::object::{
-    Attachment, ContainerAttachment, ContainerId, FileKey, StoredFile, Task, TaskKey, TaskState,
+    Attachment, ContainerAttachment, ContainerId, FileKey, StoredFile, Task, TaskError, TaskKey, TaskState,
 };
 use std::sync::Arc;
 
@@ -85,21 +86,21 @@ pub enum Outcome {
     /// The container was created.
     Prepared(ContainerId),
     /// Preparation failed permanently.
-    Refused(Arc<str>),
+    Refused(TaskError),
     /// Preparation failed and will be retried.
-    Temporary(Arc<str>),
+    Temporary(TaskError),
     /// The container is running.
     Started,
     /// The container is running, with these automatically assigned host ports.
     StartedOn(Arc<[u16]>),
     /// The container failed to start.
-    StartFailed(Arc<str>),
+    StartFailed(TaskError),
     /// The container exited.
     Exited {
         /// Exit code.
         code: i32,
-        /// A suffix for the error message, such as `: dockerexec: unhealthy container`.
-        detail: &'static str,
+        /// It failed because it was stopped for its failing health check.
+        is_unhealthy: bool,
     },
     /// The container stopped on request.
     Stopped {
@@ -115,7 +116,7 @@ pub struct AgentTask {
     desired: TaskState,
     state: TaskState,
     message: &'static str,
-    err: Option<Arc<str>>,
+    err: Option<TaskError>,
     timestamp: Time,
     container: Option<ContainerId>,
     exit_code: i32,
@@ -193,7 +194,7 @@ impl AgentTask {
         self.status_changed = true;
     }
 
-    fn fail(&mut self, state: TaskState, err: Arc<str>, now: Time) {
+    fn fail(&mut self, state: TaskState, err: TaskError, now: Time) {
         // Keep the previous message, which shows the step that failed.
         self.state = state;
         self.err = Some(err);
@@ -344,12 +345,14 @@ impl AgentTask {
                 self.set(TaskState::Running, "started", now);
             }
             Outcome::StartFailed(err) => self.fail(TaskState::Failed, err, now),
-            Outcome::Exited { code, detail } => {
+            Outcome::Exited { code, is_unhealthy } => {
                 self.exit_code = code;
-                if code == 0 && detail.is_empty() {
+                if code == 0 {
                     self.set(TaskState::Complete, "finished", now);
                 } else {
-                    self.fail(TaskState::Failed, format!("task: non-zero exit ({code}){detail}").into(), now);
+                    let detail = if is_unhealthy { ": dockerexec: unhealthy container" } else { "" };
+                    let text = format!("task: non-zero exit ({code}){detail}");
+                    self.fail(TaskState::Failed, TaskError::new(text, ErrorCause::Exited { is_unhealthy }), now);
                 }
             }
             Outcome::Stopped { code } => {

@@ -49,7 +49,7 @@ use crate::swarm::client::ClientId;
 use crate::swarm::component::Ids;
 use crate::swarm::network::SandboxEvent;
 use crate::swarm::network::view::NetworkView;
-use crate::swarm::object::{ContainerId, Id, NodeDescription, Task, TaskKey};
+use crate::swarm::object::{ContainerId, Id, NodeDescription, Task, TaskError, TaskKey};
 use crate::swarm::rules::Rules;
 pub(crate) use command::Gap;
 pub use container::{Container, ContainerState, Owner, Standalone};
@@ -154,7 +154,7 @@ pub struct Engine {
     /// The requests of each task that is pulling. They go on when its preparation is repeated.
     registry_calls: BTreeMap<TaskKey, RegistryCall>,
     /// The cached pull error of each task. A task pulls only once.
-    pull_errors: BTreeMap<TaskKey, Arc<str>>,
+    pull_errors: BTreeMap<TaskKey, TaskError>,
     /// `docker pull` requests in progress, by number.
     client_pulls: BTreeMap<u32, ClientPull>,
     starting: BTreeMap<ContainerId, PendingOperation>,
@@ -311,7 +311,7 @@ impl Engine {
                 if self.preparing.get(&task).is_some_and(|(current, _)| *current == operation) {
                     let (_, task) = self.preparing.remove(&task).expect("looked up just now");
                     if let Err(error) = self.check_space(disk::DiskWrite::Container, cx.disk_full) {
-                        return out.outcomes.push((task.key, operation, Outcome::Refused(error.message.into())));
+                        return out.outcomes.push((task.key, operation, Outcome::Refused(error.into())));
                     }
                     let expanded = self.provision.expanded_spec(&task);
                     let spec = expanded.as_deref().unwrap_or(&task.spec.api.container_spec);
@@ -319,7 +319,7 @@ impl Engine {
                     let image = self.resolve_image(&task.spec.image, exposed, cx.catalogue);
                     let outcome = match self.check_task(&task, spec, &image.1, cx.description) {
                         Ok(()) => Outcome::Prepared(self.create(&task, image, cx, out)),
-                        Err(err) => Outcome::Refused(err.into()),
+                        Err(error) => Outcome::Refused(error.into()),
                     };
                     out.outcomes.push((task.key, operation, outcome));
                 }

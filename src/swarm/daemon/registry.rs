@@ -10,9 +10,10 @@ mod distribution;
 mod failure;
 mod storage;
 
+pub(crate) use crate::swarm::api::{ConnectError, PullFailure};
 pub(crate) use call::{CallPurpose, CallStep, DigestLookup, RegistryCall, ResponseTime};
 pub(crate) use distribution::{HUB, NO_CREDENTIALS, Requester, domain};
-pub(crate) use failure::{ConnectError, PullFailure, RESOLVER, push_error};
+pub(crate) use failure::{RESOLVER, push_error};
 pub(crate) use storage::Storage;
 
 use super::image::local::Image;

@@ -22,7 +22,7 @@ use super::tree::{normalize_path, parent_dir};
 use crate::swarm::api::go;
 use crate::swarm::api::go::quote;
 use crate::swarm::api::{
-    ApiError, ContainerCreate, ContainerSpec, HealthConfig, HostOptions, LogConfig, MountRequest, Resources,
+    ApiError, ContainerCreate, ContainerSpec, ErrorCause, HealthConfig, HostOptions, LogConfig, MountRequest, Resources,
 };
 use crate::swarm::object::{NodeDescription, Task};
 pub(super) use runtime::start_exit_code;
@@ -82,13 +82,17 @@ impl<'a> Settings<'a> {
     }
 
     /// The checks that precede the search for the image (moby's `verifyContainerSettings`).
-    pub fn verify(&self, node: &NodeDescription, disk: &HostFileSystem) -> Check {
-        reject_if(self.host.uts == "host" && !self.spec.hostname.is_empty(), || {
-            "conflicting options: hostname and the UTS mode".into()
-        })?;
-        self.verify_process()?;
-        self.verify_host_config(disk)?;
-        self.verify_platform(node)
+    pub fn verify(&self, node: &NodeDescription, disk: &HostFileSystem) -> Result<(), ApiError> {
+        if self.host.uts == "host" && !self.spec.hostname.is_empty() {
+            return Err(invalid("conflicting options: hostname and the UTS mode".into()));
+        }
+        self.verify_process().map_err(invalid)?;
+        if self.request.is_some_and(|request| request.auto_remove && !matches!(&*request.restart, "" | "no")) {
+            return Err(invalid("can't create 'AutoRemove' container with restart policy".into()));
+        }
+        self.spec.mounts.iter().try_for_each(|mount| mounts::verify(mount, disk)).map_err(invalid_mount)?;
+        self.verify_host_config().map_err(invalid)?;
+        self.verify_platform(node).map_err(invalid)
     }
 
     fn verify_process(&self) -> Check {
@@ -105,12 +109,7 @@ impl<'a> Settings<'a> {
         healthcheck.as_ref().map_or(Ok(()), verify_healthcheck)
     }
 
-    fn verify_host_config(&self, disk: &HostFileSystem) -> Check {
-        reject_if(
-            self.request.is_some_and(|request| request.auto_remove && !matches!(&*request.restart, "" | "no")),
-            || "can't create 'AutoRemove' container with restart policy".into(),
-        )?;
-        self.spec.mounts.iter().try_for_each(|mount| mounts::verify(mount, disk))?;
+    fn verify_host_config(&self) -> Check {
         if let Some(request) = self.request {
             request.hosts.iter().try_for_each(|(name, address)| verify_extra_host(name, address))?;
             if let Some(port) = request.ports.iter().find(|port| port.target == 0) {
@@ -164,7 +163,6 @@ impl<'a> Settings<'a> {
 
     /// The checks that follow once the image is found (moby's `create`).
     pub fn verify_with_image(&self, image: &Contents, engine: &Engine, node: &NodeDescription) -> Result<(), ApiError> {
-        let invalid = |message: String| ApiError::new(400, message);
         let commands = [&self.spec.command, &self.spec.args, &image.entrypoint, &image.cmd];
         let is_known = image.built || (image.base == "scratch" && image.name.is_empty() && !image.id.is_empty());
         if is_known && commands.iter().all(|words| words.is_empty()) {
@@ -172,7 +170,7 @@ impl<'a> Settings<'a> {
         }
         logging::verify(&self.host.log, node).map_err(invalid)?;
         self.verify_security_options().map_err(|message| ApiError::new(500, message))?;
-        volumes::verify_mount_points(self, engine, node)?;
+        volumes::verify_mount_points(self, engine, node).map_err(|error| error.because(ErrorCause::Mount))?;
         let dir = normalize_path(&self.spec.dir);
         let is_file = |path: &str| path != "/" && image.has_file(path);
         if is_file(&dir) {
@@ -212,16 +210,24 @@ impl Engine {
         spec: &ContainerSpec,
         image: &Contents,
         node: &NodeDescription,
-    ) -> Check {
-        spec.mounts.iter().try_for_each(mounts::verify_for_task)?;
+    ) -> Result<(), ApiError> {
+        spec.mounts.iter().try_for_each(mounts::verify_for_task).map_err(invalid_mount)?;
         let configured = |mount: &&crate::swarm::api::Mount| volumes::driver_of(mount).is_some();
         for mount in spec.mounts.iter().filter(configured) {
-            volumes::verify_volume_of(mount, self, node).map_err(|error| error.message)?;
+            volumes::verify_volume_of(mount, self, node).map_err(|error| error.because(ErrorCause::Mount))?;
         }
         let settings = Settings::of_task(task, spec);
         settings.verify(node, &self.paths)?;
-        settings.verify_with_image(image, self, node).map_err(|error| error.message)
+        settings.verify_with_image(image, self, node)
     }
+}
+
+fn invalid(message: String) -> ApiError {
+    ApiError::new(400, message)
+}
+
+fn invalid_mount(message: String) -> ApiError {
+    invalid(message).because(ErrorCause::Mount)
 }
 
 fn verify_healthcheck(config: &HealthConfig) -> Check {

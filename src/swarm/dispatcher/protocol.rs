@@ -6,7 +6,7 @@ use crate::swarm::api::{ApiError, LogLine, LogOptions};
 use crate::swarm::ca::{Certificate, RootCa};
 use crate::swarm::object::{
     Attachment, ContainerAttachment, ContainerId, FileKey, Id, NetworkKey, NodeDescription, NodeKey, Role, StoredFile,
-    Task, TaskKey, TaskState, TaskStatus,
+    Task, TaskError, TaskKey, TaskState, TaskStatus,
 };
 use std::hash::{Hash, Hasher};
 use std::net::Ipv4Addr;
@@ -245,7 +245,7 @@ pub struct Report {
     /// A human-readable description of the current step.
     pub message: &'static str,
     /// The error, if any.
-    pub err: Option<Arc<str>>,
+    pub err: Option<TaskError>,
     /// When the agent observed the state.
     pub timestamp: Time,
     /// The container, once created.

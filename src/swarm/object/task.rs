@@ -1,6 +1,6 @@
 //! Tasks (control-plane.md §2).
 
-use super::{Attachment, Generic, Id, Meta, NodeKey, PortConfig, ServiceKey, TaskKey, TaskSpec};
+use super::{Attachment, Generic, Id, Meta, NodeKey, PortConfig, ServiceKey, TaskError, TaskKey, TaskSpec};
 use crate::engine::Time;
 use crate::swarm::api::Driver;
 use std::sync::Arc;
@@ -60,7 +60,7 @@ pub struct TaskStatus {
     /// A human-readable description of the current step.
     pub message: &'static str,
     /// The error, if any.
-    pub err: Option<Arc<str>>,
+    pub err: Option<TaskError>,
     /// The container, once there is one.
     pub container: Option<ContainerId>,
     /// The container's exit code, once it has exited.

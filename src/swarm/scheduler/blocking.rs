@@ -4,8 +4,8 @@
 use super::queue::TaskGroup;
 use super::{QueueOrder, Scheduler, put_unplaceable};
 use crate::swarm::component::Outbox;
+use crate::swarm::object::TaskError;
 use crate::swarm::store::Transaction;
-use std::sync::Arc;
 
 /// The error of a task that was not tried, because an earlier one has no node.
 const BLOCKED: &str = "blocked by an earlier task in the queue (not Swarm)";
@@ -20,7 +20,7 @@ impl Scheduler {
             self.queue.hold(group.clone());
         }
         let Some(head) = self.place_in_turn(tx) else { return };
-        let error: Arc<str> = BLOCKED.into();
+        let error = TaskError::from(BLOCKED);
         for &key in arrivals.iter().filter(|group| group.key > head.key).flat_map(|group| &group.tasks) {
             if let Some(task) = tx.state().tasks.get(key).cloned() {
                 put_unplaceable(&task, &error, tx);

@@ -6,7 +6,8 @@ use crate::net::HostId;
 use crate::swarm::api;
 use crate::swarm::manager::steps::{Overwrite, RefusedVote};
 use crate::swarm::object::{
-    Id, Mode, NodeKey, NodeState, PortConfig, Role, ServiceKey, TaskKey, TaskState, UpdateFailures, UpdateState,
+    Id, Mode, NodeKey, NodeState, PortConfig, Role, ServiceKey, TaskError, TaskKey, TaskState, UpdateFailures,
+    UpdateState,
 };
 use crate::swarm::store::{ChangeReason, LineageId};
 use std::hash::{Hash, Hasher};
@@ -201,7 +202,7 @@ pub enum TraceEvent {
         state: TaskState,
         desired: TaskState,
         /// The task's error, if any.
-        err: Option<Arc<str>>,
+        err: Option<TaskError>,
         why: ChangeReason,
     } = 20,
     /// A task was deleted from the store.

@@ -169,6 +169,17 @@ fn one_failure_disappears_once_its_replacement_has_run_for_a_while() {
 }
 
 #[test]
+fn a_rejected_pull_is_named_however_the_registry_fails() {
+    for error in ["refused", "429", "503"] {
+        let script = format!("registry down error={error}; docker service create -d --restart-condition none redis");
+        let mut lab = sandbox(Sandbox::Swarm, &script, 30);
+        let cluster = cluster(&mut lab);
+        let reasons: Value = tasks(&cluster).map(|task| task["reasons"].clone()).collect();
+        assert_eq!(reasons, json!([["pull failed"]]), "{error}");
+    }
+}
+
+#[test]
 fn pending_tasks_show_the_schedulers_reason() {
     let mut lab = sandbox(Sandbox::Swarm, "docker service create -d --name db --constraint node.labels.a==b nginx", 10);
     let reason = "scheduling constraints not satisfied";

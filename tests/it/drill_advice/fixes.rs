@@ -175,3 +175,20 @@ fn a_pinned_database_waits_for_its_node_even_if_the_others_are_full() {
     assert!(report["runs"].as_u64() > Some(0), "{report:#}");
     assert!(findings(&report).iter().all(|it| it["id"] != "no-capacity"), "{report:#}");
 }
+
+#[test]
+#[ignore = "slow"]
+fn the_advice_for_a_failed_start_follows_its_cause_and_not_the_names_in_its_error() {
+    for (settings, advice) in [
+        ("image: 'nginx:executor'", "image name"),
+        ("image: 'nginx:mount-unhealthy-exit'", "image name"),
+        ("image: nginx, entrypoint: /mount/unhealthy", "the command"),
+        ("image: nginx, volumes: ['data:executor']", "the mount"),
+        ("image: nginx, user: executor", "its error"),
+    ] {
+        let stack = format!("services:\n  job: {{ {settings} }}\nvolumes: {{ data: {{}} }}\n");
+        let report = drill(&options(&["stack.yml"]), &[("stack.yml", &stack)], "deploy", false, |it| it.to_json());
+        let findings = report["findings"].to_string();
+        assert!(findings.contains(advice), "{settings}: {findings}");
+    }
+}

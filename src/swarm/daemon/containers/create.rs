@@ -74,7 +74,7 @@ impl Daemon<'_> {
     pub fn container_create(&mut self, request: &ContainerCreate, request_id: RequestId) -> Result<(), ApiError> {
         let RequestId { client, number } = request_id;
         let settings = Settings::of_request(request);
-        settings.verify(self.description, &self.engine.paths).map_err(|text| ApiError::new(400, text))?;
+        settings.verify(self.description, &self.engine.paths)?;
         for endpoint in &request.endpoints {
             let network = match endpoint.network.as_str() {
                 "" | "default" => "bridge".to_owned(),

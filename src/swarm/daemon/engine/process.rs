@@ -531,6 +531,5 @@ fn natural_exit(container: &Container, cx: &EngineContext<'_>) -> Option<Process
 }
 
 pub(super) fn exit_outcome(code: i32, unhealthy: bool) -> Outcome {
-    let detail = if unhealthy && code != 0 { ": dockerexec: unhealthy container" } else { "" };
-    Outcome::Exited { code, detail }
+    Outcome::Exited { code, is_unhealthy: unhealthy && code != 0 }
 }

@@ -10,7 +10,7 @@ use super::disk::DiskWrite;
 use super::{CREATE_TIME, Duration, Engine, EngineContext, EngineOutbox, EngineTimer};
 use crate::engine::Time;
 use crate::swarm::agent::Outcome;
-use crate::swarm::api::{ApiError, Response};
+use crate::swarm::api::{ApiError, ErrorCause, Response};
 use crate::swarm::client::ClientId;
 use crate::swarm::daemon::bridge::POOL_OVERLAPS;
 use crate::swarm::daemon::image::local::Image;
@@ -18,7 +18,7 @@ use crate::swarm::daemon::image::{ImageNames, canonical};
 use crate::swarm::daemon::registry::{
     CallPurpose, CallStep, ConnectError, PullFailure, RegistryCall, Requester, domain, layers, layers_of,
 };
-use crate::swarm::object::{Task, TaskKey};
+use crate::swarm::object::{Task, TaskError, TaskKey};
 use std::sync::Arc;
 
 /// Registry response time when there is nothing to download.
@@ -74,7 +74,7 @@ impl Engine {
         let image = &*task.spec.image;
         let is_local = self.can_use_image(image);
         if let Err(error) = self.check_space(DiskWrite::Task { has_image: is_local }, cx.disk_full) {
-            out.outcomes.push((task.key, operation, Outcome::Refused(error.message.into())));
+            out.outcomes.push((task.key, operation, Outcome::Refused(error.into())));
             return;
         }
         // A tag is resolved at the registry every time; a local digest is not.
@@ -295,7 +295,7 @@ impl Engine {
         }
         self.registry_calls.remove(&task.key);
         if let Err(error) = self.check_pull_space(&task.spec.image, cx) {
-            return out.outcomes.push((task.key, operation, Outcome::Refused(error.message.into())));
+            return out.outcomes.push((task.key, operation, Outcome::Refused(error.into())));
         }
         match self.end_pull(&task.spec.image, agent_requester(&task, cx), cx) {
             Ok(()) => self.create_after(task, operation, Duration::ZERO, cx, out),
@@ -321,18 +321,18 @@ impl Engine {
         if self.can_replace_pull(&task.spec.image, cx) {
             return self.create_after(task, operation, Duration::ZERO, cx, out);
         }
-        let (task, text) = (task.key, Arc::<str>::from(failure.text(&task.spec.image)));
+        let error = TaskError::new(failure.text(&task.spec.image), ErrorCause::Pull(failure.clone().into()));
         let is_temporary = match failure.connect_error() {
             Some(error) => error.is_temporary() || !self.rules.pulls_follow_docker,
             None => false,
         };
         let outcome = if is_temporary {
-            self.pull_errors.insert(task, text.clone());
-            Outcome::Temporary(text)
+            self.pull_errors.insert(task.key, error.clone());
+            Outcome::Temporary(error)
         } else {
-            Outcome::Refused(text)
+            Outcome::Refused(error)
         };
-        out.outcomes.push((task, operation, outcome));
+        out.outcomes.push((task.key, operation, outcome));
     }
 
     /// Schedules the creation of the task's container after `after` plus the creation time.

@@ -13,7 +13,7 @@ use crate::swarm::daemon::AttachCall;
 use crate::swarm::daemon::program::KILL as KILL_SIGNAL;
 use crate::swarm::daemon::validate::start_exit_code;
 use crate::swarm::network::SandboxEvent;
-use crate::swarm::object::ContainerId;
+use crate::swarm::object::{ContainerId, TaskError};
 use std::sync::Arc;
 
 const INITIAL_RESTART_DELAY: Duration = Duration::from_millis(100);
@@ -107,8 +107,8 @@ impl Engine {
             };
         }
         if let Some(waiting) = self.starting.remove(&id) {
-            let err = format!("starting container failed: {}", error.message);
-            out.outcomes.push((waiting.task, waiting.operation, Outcome::StartFailed(err.into())));
+            let err = TaskError::new(format!("starting container failed: {}", error.message), error.cause.clone());
+            out.outcomes.push((waiting.task, waiting.operation, Outcome::StartFailed(err)));
         }
         self.reply_to_clients(id, Err(error.clone()), out);
         if self.provision.guest(id).next().is_some() {

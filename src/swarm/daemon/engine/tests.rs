@@ -42,7 +42,7 @@ fn with_health_check(command: &str) -> TaskSpec {
 }
 
 fn exited(code: i32) -> Outcome {
-    Outcome::Exited { code, detail: "" }
+    Outcome::Exited { code, is_unhealthy: false }
 }
 
 #[test]
@@ -187,8 +187,7 @@ fn an_unhealthy_container_is_stopped_and_its_task_never_ran() {
     bench.prepare(with_health_check("false"));
     bench.next_outcome();
     let (at, outcome) = bench.start();
-    let detail = ": dockerexec: unhealthy container";
-    assert_eq!(outcome, Outcome::Exited { code: 137, detail });
+    assert_eq!(outcome, Outcome::Exited { code: 137, is_unhealthy: true });
     let uptime = bench.run_time_millis();
     assert_eq!(uptime, 1060 + 1060 + 1150, "two probes, then the grace period");
     assert!(at >= uptime);
@@ -226,8 +225,7 @@ fn start_period_allows_slow_startup() {
     assert!((5000..=5700).contains(&bench.uptime_millis()), "healthy after {} ms", bench.uptime_millis());
     bench.wait();
     let (_, outcome) = bench.next_outcome();
-    let detail = ": dockerexec: unhealthy container";
-    assert_eq!(outcome, Outcome::Exited { code: 143, detail });
+    assert_eq!(outcome, Outcome::Exited { code: 143, is_unhealthy: true });
     assert!((21_000..=23_500).contains(&bench.run_time_millis()), "ended after {} ms", bench.run_time_millis());
 }
 

@@ -3,6 +3,7 @@
 //! Source: control-plane.md §2.7; recordings real-swarm/registries.
 
 use super::{HUB, NO_CREDENTIALS, Outage, digest, domain};
+use crate::swarm::api::{ConnectError, PullFailure};
 use crate::swarm::daemon::image::local::full_name;
 use crate::swarm::daemon::image::{familiar, repository, tag, without_registry};
 use std::fmt;
@@ -13,27 +14,6 @@ pub(crate) const RESOLVER: &str = "10.90.0.1";
 
 /// Stands for the address of a registry that has a name. It is reserved for documentation.
 const OUTSIDE_ADDRESS: &str = "203.0.113.10";
-
-/// Why a registry gives no useful response. A `String` is the address that was dialled.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum ConnectError {
-    /// The DNS resolver cannot be asked for the registry's name.
-    Lookup {
-        name: String,
-        resolver: String,
-    },
-    NetworkUnreachable(String),
-    Refused(String),
-    NoRoute(String),
-    DialTimeout(String),
-    ResponseTimeout,
-    /// Another kind of server has the port.
-    NotARegistry,
-    /// The registry has no TLS, and the daemon does not list it as insecure.
-    PlainHttp,
-    /// It answers every request with this status line.
-    Status(&'static str),
-}
 
 impl ConnectError {
     /// The error of a registry outside the cluster.
@@ -94,20 +74,6 @@ impl fmt::Display for ConnectError {
     }
 }
 
-/// Why a pull failed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum PullFailure {
-    /// The first request, which resolves the reference, got no response.
-    Resolve(ConnectError),
-    /// A later request got none.
-    Download(ConnectError),
-    Missing,
-    /// The repository is private, or its registry does not reveal that it is missing.
-    Denied,
-    /// The registry has basic authentication, and got no credentials.
-    NoCredentials,
-}
-
 impl PullFailure {
     /// `None` if the registry has looked for the image.
     pub(crate) fn connect_error(&self) -> Option<&ConnectError> {
@@ -115,6 +81,11 @@ impl PullFailure {
             Self::Resolve(error) | Self::Download(error) => Some(error),
             Self::Missing | Self::Denied | Self::NoCredentials => None,
         }
+    }
+
+    /// Whether Docker reports that the image was not found.
+    pub(crate) fn is_not_found(&self) -> bool {
+        matches!(self, Self::Missing | Self::Resolve(ConnectError::NotARegistry))
     }
 
     /// Docker Engine's message.

@@ -2,7 +2,7 @@
 
 use super::mount_points::RootFs;
 use super::{Settings, logging, runtime};
-use crate::swarm::api::ApiError;
+use crate::swarm::api::{ApiError, ErrorCause};
 use crate::swarm::daemon::engine::Engine;
 use crate::swarm::daemon::tmpfs::Tmpfs;
 use crate::swarm::object::ContainerId;
@@ -19,7 +19,7 @@ impl Engine {
         if let Some(error) = container.task().and_then(|task| self.provision.files_error(task)) {
             return Err(internal(error));
         }
-        self.mount_volumes(container).map_err(internal)?;
+        self.mount_volumes(container).map_err(|reason| internal(reason).because(ErrorCause::Mount))?;
         self.resolve_user(id).map_err(internal)?;
         let container = &self.containers[&id];
         let settings = Settings::of_container(container);
@@ -34,8 +34,11 @@ impl Engine {
             .map_err(|error| runtime::task_error(&format!("failed to initialize logging driver: {error}")))?;
         runtime::verify(container, &settings)?;
         RootFs::assemble(container, &mut self.paths, &mut self.assumptions, now + self.ahead)
-            .map_err(|reason| runtime::init_error(&reason))?;
+            .map_err(|reason| runtime::init_error(&reason).because(ErrorCause::Mount))?;
         self.resolve_command(id, now);
-        self.containers[&id].program.missing.as_ref().map_or(Ok(()), |reason| Err(runtime::init_error(reason)))
+        match &self.containers[&id].program.missing {
+            Some(reason) => Err(runtime::init_error(reason).because(ErrorCause::Exec)),
+            None => Ok(()),
+        }
     }
 }

@@ -4,7 +4,7 @@
 use super::specs::Image;
 use crate::engine::{Duration, Time};
 use crate::swarm::agent::{Action, AgentOutbox, AgentTask, AgentTimer, Outcome};
-use crate::swarm::object::{ContainerId, NodeKey, Task, TaskKey, TaskState};
+use crate::swarm::object::{ContainerId, NodeKey, Task, TaskError, TaskKey, TaskState};
 use crate::swarm::store::{ChangeReason, Transaction};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ pub enum Output {
         task: TaskKey,
         state: TaskState,
         message: &'static str,
-        err: Option<Arc<str>>,
+        err: Option<TaskError>,
     },
     /// Call [`Agent::timer`] with `token` once `after` has elapsed.
     Timer {
@@ -43,7 +43,7 @@ pub struct FakeTask {
     image: Image,
     /// The operation in progress.
     operation: Option<(u32, Operation)>,
-    reported: (TaskState, &'static str, Option<Arc<str>>),
+    reported: (TaskState, &'static str, Option<TaskError>),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -97,7 +97,7 @@ impl Agent {
                 None => Outcome::Prepared(ContainerId(u128::from(task.0))),
             },
             Operation::Start => Outcome::Started,
-            Operation::Wait => Outcome::Exited { code: image.exit.map_or(0, |(_, code)| code), detail: "" },
+            Operation::Wait => Outcome::Exited { code: image.exit.map_or(0, |(_, code)| code), is_unhealthy: false },
             Operation::Stop => Outcome::Stopped { code: 0 },
         };
         existing.finish_operation(task, token, outcome, now, outputs);
@@ -108,7 +108,7 @@ impl Agent {
         if let Some(existing) = self.tasks.get_mut(&task)
             && let Some((token, Operation::Wait)) = existing.operation
         {
-            existing.finish_operation(task, token, Outcome::Exited { code, detail: "" }, now, outputs);
+            existing.finish_operation(task, token, Outcome::Exited { code, is_unhealthy: false }, now, outputs);
         }
     }
 }
