@@ -45,6 +45,7 @@ pub use help::documentation;
 pub use http::{ApiCall, BodyFormat, ResponsePart};
 pub(crate) use prepared::{PreparedCommand, ServiceTemplate, ServiceValues};
 pub use script::{DETACH_KEYS, TERMINAL};
+pub(crate) use value::shell_words;
 
 use crate::i18n::Text;
 use crate::swarm::api::{Answer, ExecResult, Request, Response, ShellState, json, template};

@@ -168,3 +168,23 @@ fn missing_service_names_the_failed_command() {
     check(&script, &[fact!(create_failed, name = "sec", command = create)]);
     assert_eq!(run_program(&["shell", "-c", &script]).status, Some(1));
 }
+
+#[test]
+fn only_a_scaling_of_the_same_service_is_said_to_have_had_no_effect() {
+    let mut lab = WhyHarness::swarm(0, 1, 0);
+    lab.run("docker service create -d --name web nginx; docker service create -d --name web-admin nginx; wait 10s");
+    let harmless = "docker service scale -d web-admin=2; docker service update -d --replicas 3 --hostname web web-admin
+                    docker service scale -d web=1; why web.2";
+    lab.explain(harmless).assert(&[!fact!(scale_failed)]);
+    for command in ["docker service scale -d web-admin=2 web=2", "docker service update -d --replicas=3 web"] {
+        let mut lab = lab.clone();
+        let script = format!("kill m1 daemon; {command}; why web.2");
+        lab.explain(&script).assert(&[fact!(scale_failed, command = command)]);
+    }
+}
+
+#[test]
+fn a_removed_container_is_no_service_whose_creation_failed() {
+    let script = "docker container create --name my-service nginx; docker rm my-service; why my-service";
+    check_in(1, 0, script, &[fact!(unknown_subject), !fact!(create_failed)]);
+}

@@ -1,6 +1,7 @@
 //! Errors for names that `why` cannot explain.
 
 use super::subject::Subject;
+use crate::docker::{CommandLine, shell_words};
 use crate::i18n::{Text, t};
 use crate::observe::why::base::history::History;
 use crate::observe::{WorldView, nearest};
@@ -89,23 +90,47 @@ fn no_such_slot(history: &History<'_>, name: &str) -> Option<Text> {
     }
 }
 
-/// A scale command that failed, if it is newer than the service's last spec change.
+/// A command that asked for another number of replicas, if it is newer than the service's last spec change.
 fn failed_scale(history: &History<'_>, name: &str) -> Option<Text> {
     let (service, _) = name.rsplit_once('.')?;
-    let scales = |line: &str| (line.contains(" scale ") || line.contains("--replicas")) && line.contains(service);
-    let index = history.newest(|event| matches!(event, TraceEvent::Command { line, .. } if scales(line)))?;
     let request = history.last_spec_change(history.records.len(), service)?;
-    let TraceEvent::Command { line, .. } = history.event_at(index) else { return None };
-    (index > request).then(|| t!(why_scale_failed, command = line, time = history.records[index].at))
+    let TraceEvent::Service { mode, .. } = history.event_at(request) else { return None };
+    let (Mode::Replicated { replicas } | Mode::ReplicatedJob { total: replicas, .. }) = mode else { return None };
+    let (at, line, requested) = history.records[request..].iter().rev().find_map(|record| {
+        let TraceEvent::Command { line, .. } = &record.what else { return None };
+        Some((record.at, line, requested_replicas(line, service)?))
+    })?;
+    (requested != *replicas).then(|| t!(why_scale_failed, command = line, time = at))
+}
+
+/// The number of replicas that a command line gives a service. `None` if a variable holds it.
+fn requested_replicas(line: &str, service: &str) -> Option<u32> {
+    let words = shell_words(line).ok()?;
+    let program = words.iter().position(|word| word == "docker")?;
+    let command = CommandLine::parse(&words[program + 1..])?;
+    let replicas = match command.name {
+        "service scale" => {
+            let mut pairs = command.arguments.iter().filter_map(|pair| pair.split_once('='));
+            pairs.rfind(|(name, _)| *name == service)?.1
+        }
+        "service update" if command.arguments == [service] => {
+            command.flags.iter().find(|flag| flag.long == "replicas")?.value.as_str()
+        }
+        _ => return None,
+    };
+    replicas.parse().ok()
 }
 
 /// The last command that tried to create a service with this name.
 fn create_command<'h>(history: &'h History<'_>, name: &str) -> Option<(usize, &'h str)> {
     let creates = |line: &str| {
         let mut words = line.split(|c: char| c.is_whitespace() || c == '=' || c == ';');
-        words.any(|word| word == "create") && words.any(|word| word == "--name") && words.next() == Some(name)
+        words.any(|word| word == "service")
+            && words.any(|word| word == "create")
+            && words.any(|word| word == "--name")
+            && words.next() == Some(name)
     };
-    let typed = |event: &TraceEvent| matches!(event, TraceEvent::Command { line, .. } if line.contains("service") && creates(line));
+    let typed = |event: &TraceEvent| matches!(event, TraceEvent::Command { line, .. } if creates(line));
     let index = history.newest(typed)?;
     match history.event_at(index) {
         TraceEvent::Command { line, .. } => Some((index, line)),
