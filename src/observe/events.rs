@@ -8,12 +8,10 @@ use super::raft_steps;
 use crate::engine::Record;
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
-use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::object::{Mode, NodeState, UpdateState};
 use crate::swarm::world::World;
 use crate::swarm::world::databases::History;
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, FaultRole};
 
 /// One line of the event log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,50 +19,6 @@ pub(crate) struct Description {
     pub text: Text,
     /// A lower-case phrase, suitable for parentheses after the text.
     pub reason: Option<Text>,
-}
-
-/// Whether a fault command always ends a fault, whatever the settings of the world.
-pub(crate) fn is_repair(fault: &Fault) -> bool {
-    if let Fault::Interface { new, .. } = fault {
-        return !new.unplugged && new.unreachable_address().is_none();
-    }
-    matches!(
-        fault,
-        Fault::Boot(_)
-            | Fault::Resume(_)
-            | Fault::Heal
-            | Fault::HealHosts(_)
-            | Fault::Unblock(_)
-            | Fault::UnblockPort { .. }
-            | Fault::Firewall { is_closed: false, .. }
-            | Fault::LinkDown { down: false, .. }
-            | Fault::LinkFlaps { every: None, .. }
-            | Fault::Registry { change: RegistryChange::Up, .. }
-    )
-}
-
-/// Like [`is_repair`], and also true of a disk or link setting that is no worse than the world's default.
-pub(crate) fn restores(world: &World, fault: &Fault) -> bool {
-    match fault {
-        Fault::Disk { latency, .. } => *latency <= world.env.settings.disk_latency,
-        Fault::Link { spec, .. } => {
-            let default = world.env.net.default_link();
-            spec.latency <= default.latency
-                && spec.jitter <= default.jitter
-                && spec.loss_per_million <= default.loss_per_million
-        }
-        _ => is_repair(fault),
-    }
-}
-
-/// What a fault does to the cluster. Defining an image or taking a backup only prepares something.
-pub(crate) fn role_of(world: &World, fault: &Fault) -> FaultRole {
-    match fault {
-        Fault::Image { .. } | Fault::Backup { .. } => FaultRole::Setting,
-        _ if fault.is_setting() => FaultRole::Setting,
-        _ if restores(world, fault) => FaultRole::Repair,
-        _ => FaultRole::Failure,
-    }
 }
 
 /// Whether a record is about Raft leadership or membership.

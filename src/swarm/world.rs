@@ -49,9 +49,9 @@ pub use super::settings::Mutants;
 pub use super::settings::Settings;
 pub use check::InvariantViolation;
 pub use disk::{Disk, NodeIdentity};
-pub(crate) use fault::FaultRole;
 pub use fault::Flaps;
 pub use fault::{Backup, Fault};
+pub(crate) use fault::{FaultEffect, FaultRole, FaultTarget, Impact, Injection};
 pub use host::{DaemonState, Host};
 pub(crate) use requests::probe::{Footprint, Obstacle, Probe, ProbeReply, ProbeResult, Prober, RatedLink, packet_word};
 pub(crate) use setup::{HOST_NAME_RULE, is_host_address, is_host_name};
@@ -152,7 +152,7 @@ pub struct Env {
     calls: u64,
     /// While a user's write is being applied: the event that caused the request.
     pub(crate) request_cause: Option<EventId>,
-    injections: Arc<Vec<fault::Injection>>,
+    injections: Arc<Vec<Injection>>,
     pub(crate) databases: Arc<databases::Databases>,
     edits: Arc<VecDeque<edits::Edit>>,
     client_writes: Arc<VecDeque<client_writes::ClientWrite>>,

@@ -5,11 +5,11 @@ use super::messages::Messages;
 use crate::engine::{EventId, Record};
 use crate::i18n::{Text, ToText, t};
 use crate::net::HostId;
-use crate::observe::events::{Description, TaskEvent, describe, describe_all, is_raft_event, is_repair};
+use crate::observe::events::{Description, TaskEvent, describe, describe_all, is_raft_event};
 use crate::session::Directive;
 use crate::swarm::object::{NodeState, TaskState};
-use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{FaultRole, World};
 
 /// An event's category. If several apply, the first in this order wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,8 +47,11 @@ fn is_lesson_note(event: &TraceEvent) -> bool {
 pub fn kind_of(event: &TraceEvent) -> Option<Kind> {
     Some(match event {
         event if is_lesson_note(event) => return None,
-        TraceEvent::Fault { fault, .. } if is_repair(fault) => Kind::Repair,
-        TraceEvent::Fault { .. } => Kind::Fault,
+        TraceEvent::Fault { impact, .. } => match impact.role {
+            FaultRole::Failure => Kind::Fault,
+            FaultRole::Repair => Kind::Repair,
+            FaultRole::Preparation | FaultRole::Setting => Kind::Other,
+        },
         TraceEvent::Typed { .. } | TraceEvent::Note { .. } => Kind::Typed,
         event if is_raft_event(event) => Kind::Election,
         TraceEvent::LeftRaft { .. }

@@ -9,10 +9,9 @@ use super::leaders::Leaders;
 use super::theme::SERVICE_COLOURS;
 use crate::engine::{EventId, Mark, Record, Time};
 use crate::net::HostId;
-use crate::observe::events::role_of;
 use crate::swarm::object::{Mode, TaskKey, TaskState, UpdateState};
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, FaultRole, World};
+use crate::swarm::world::{Fault, World};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -118,16 +117,6 @@ pub(super) fn push_change<T: PartialEq>(changes: &mut Vec<(Time, T)>, time: Time
     }
 }
 
-/// Tells faults from repairs and from settings, such as the definition of an image. `None` for any other record.
-fn fault_kind(world: &World, record: &Record<TraceEvent>) -> Option<Kind> {
-    let TraceEvent::Fault { fault, .. } = &record.what else { return None };
-    Some(match role_of(world, fault) {
-        FaultRole::Failure => Kind::Fault,
-        FaultRole::Repair => Kind::Repair,
-        FaultRole::Setting => Kind::Other,
-    })
-}
-
 /// Whether a record is a further fault of the command that injected the one of `event`, as with `link` for a group.
 fn is_same_command(world: &World, event: EventId, record: &Record<TraceEvent>) -> bool {
     let TraceEvent::Fault { text, .. } = &record.what else { return false };
@@ -204,7 +193,7 @@ impl EventHistory {
             self.hidden_causes.insert(record.event, last.event);
             return;
         }
-        let Some(kind) = fault_kind(world, record).or_else(|| kind_of(&record.what)) else {
+        let Some(kind) = kind_of(&record.what) else {
             if !listed && record.what.is_notable() {
                 self.hidden_causes.insert(record.event, cause);
             }

@@ -8,9 +8,9 @@ use crate::observe::events::describe;
 use crate::raft::MessageKind;
 use crate::scenario::Scenario;
 use crate::scenario::run::{Execution, Run, RunOptions};
-use crate::swarm::world::World;
 use crate::swarm::world::event::{Body, Event, Packet};
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{FaultRole, World};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -45,7 +45,14 @@ pub(super) fn diagram(plan: &Scenario, run: &Run, failure: Option<Time>) -> Opti
 fn notes(world: &World, window: &RangeInclusive<Time>) -> Vec<(Time, Row)> {
     let notes = world.env.trace.iter().filter(|record| window.contains(&record.at)).filter_map(|record| {
         let note = match &record.what {
-            TraceEvent::Fault { text, .. } => Row::Note(text.to_string(), "warn"),
+            TraceEvent::Fault { text, impact, .. } => {
+                let class = match impact.role {
+                    FaultRole::Failure => "warn",
+                    FaultRole::Repair => "good",
+                    FaultRole::Preparation | FaultRole::Setting => "muted",
+                };
+                Row::Note(text.to_string(), class)
+            }
             TraceEvent::Candidate { .. } | TraceEvent::Elected { .. } | TraceEvent::SteppedDown { .. } => {
                 Row::Note(describe(world, record)?.text.to_string(), "accent")
             }

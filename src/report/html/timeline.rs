@@ -3,15 +3,13 @@
 use super::assessment;
 use super::chart::{bar, lane, percent, tick};
 use crate::engine::{Duration, Time};
-use crate::observe::events::is_repair;
 use crate::observe::release::traced_state;
 use crate::observe::{Root, View, WorldView};
 use crate::scenario::run::{Execution, RunOptions};
 use crate::scenario::{Run, Scenario};
 use crate::swarm::object::UpdateState;
-use crate::swarm::world::World;
-use crate::swarm::world::fault::Fault;
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{FaultRole, Impact, World};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -157,32 +155,21 @@ fn latency_lane(world: &World, axis: Axis) -> Option<Value> {
 
 fn fault_lane(world: &World, axis: Axis) -> Value {
     let bars = world.env.trace.iter().filter_map(|record| {
-        let TraceEvent::Fault { text, fault } = &record.what else { return None };
-        let (height, class) = fault_style(fault)?;
+        let TraceEvent::Fault { text, impact, .. } = &record.what else { return None };
+        let (height, class) = fault_style(impact)?;
         Some(bar((axis.at(record.at), axis.at(record.at)), height, class, &format!("{}: {text}", record.at)))
     });
     lane("Faults (red), recoveries (green), and link, disk, clock or registry changes (amber)", 28, bars.collect())
 }
 
 /// The height and class of a bar in the lane of faults.
-type Style = (f64, &'static str);
-const FAILURE: Style = (1.0, "bad");
-const RECOVERY: Style = (0.4, "good");
-
-fn fault_style(fault: &Fault) -> Option<Style> {
-    Some(match fault {
-        Fault::Backup { .. } => return None,
-        _ if fault.is_setting() => return None,
-        Fault::Disk { .. }
-        | Fault::Link { .. }
-        | Fault::ClockJump { .. }
-        | Fault::ClockDrift { .. }
-        | Fault::Registry { .. }
-        | Fault::Image { .. } => (0.7, "warn"),
-        Fault::Restore { .. } => RECOVERY,
-        _ if is_repair(fault) => RECOVERY,
-        _ => FAILURE,
-    })
+fn fault_style(impact: &Impact) -> Option<(f64, &'static str)> {
+    match impact.role {
+        FaultRole::Failure if impact.is_adjustment() => Some((0.7, "warn")),
+        FaultRole::Failure => Some((1.0, "bad")),
+        FaultRole::Repair => Some((0.4, "good")),
+        FaultRole::Preparation | FaultRole::Setting => None,
+    }
 }
 
 /// One lane for each service that was updated, with a bar for each state of its updates.

@@ -1,10 +1,9 @@
 //! The faults and recoveries that really happened in a run, as reports list them.
 
 use crate::engine::Time;
-use crate::observe::events::role_of;
 use crate::session::effect::Effect;
 use crate::session::{CompletedCommand, Session};
-use crate::swarm::world::{Fault, FaultRole, World};
+use crate::swarm::world::{Fault, Injection, World};
 
 /// The most commands in a [`listing`].
 const MAX_LISTED: usize = 20;
@@ -12,8 +11,8 @@ const MAX_LISTED: usize = 20;
 /// The time and the command of each fault and recovery, random or not, in order.
 pub(crate) fn of(session: &Session) -> Vec<(Time, String)> {
     let world = session.world();
-    let injections = world.env.injections().filter(|(_, _, fault)| role_of(world, fault) != FaultRole::Setting);
-    let mut faults: Vec<_> = injections.map(|(at, command, fault)| (at, description(world, command, fault))).collect();
+    let injections = world.env.injections().filter(|injection| injection.role.is_disturbance());
+    let mut faults: Vec<_> = injections.map(|injection| (injection.at, description(world, injection))).collect();
     let mut commands = successful(session, Effect::acts_like_fault);
     let removals = successful(session, |effect| matches!(effect, Effect::RemoveServices | Effect::RemoveStacks));
     // A workload removes its services as a matter of routine.
@@ -29,12 +28,12 @@ pub(crate) fn of(session: &Session) -> Vec<(Time, String)> {
     faults
 }
 
-fn description(world: &World, command: &str, fault: &Fault) -> String {
-    match fault {
+fn description(world: &World, injection: &Injection) -> String {
+    match &*injection.fault {
         Fault::Firewall { host, port, is_closed } => {
             format!("ufw on {} {} port {port}", world.env.name(*host), if *is_closed { "closes" } else { "opens" })
         }
-        _ => command.to_owned(),
+        _ => injection.command.to_string(),
     }
 }
 

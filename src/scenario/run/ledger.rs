@@ -4,14 +4,13 @@ use super::releases::ReleaseCommands;
 use crate::docker::command_named;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
-use crate::observe::events::role_of;
 use crate::observe::{WorldView, nearest};
 use crate::predicate::{NameKind, TextTest};
 use crate::session::effect::Effect;
 use crate::session::{CompletedCommand, Session};
 use crate::swarm::daemon::image::{catalogue_name, familiar, repository, tagged};
 use crate::swarm::object::Availability;
-use crate::swarm::world::{Fault, FaultRole};
+use crate::swarm::world::{Fault, FaultRole, Injection};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -165,13 +164,13 @@ impl Ledger {
     /// The faults, repairs and changes so far, in order.
     pub(crate) fn disturbances(&self, session: &Session) -> Vec<Disturbance> {
         let world = session.world();
-        let faults = world.env.injections().filter_map(|(at, command, fault)| {
-            let kind = match role_of(world, fault) {
+        let faults = world.env.injections().filter_map(|injection| {
+            let kind = match injection.role {
                 FaultRole::Failure => DisturbanceKind::Fault,
                 FaultRole::Repair => DisturbanceKind::Repair,
-                FaultRole::Setting => return None,
+                FaultRole::Preparation | FaultRole::Setting => return None,
             };
-            Some(Disturbance { at, command: command.to_owned(), kind })
+            Some(Disturbance { at: injection.at, command: injection.command.to_string(), kind })
         });
         let mut all: Vec<_> = self.changes.iter().cloned().chain(faults).collect();
         all.sort_by_key(|disturbance| disturbance.at);
@@ -235,14 +234,16 @@ impl Ledger {
     pub(super) fn services_stayed_defined(&self, fault: Time, session: &Session) -> bool {
         let world = session.world();
         let is_worker = |host: &HostId| world.host(*host).disk.raft.is_none();
-        let spares_managers = |(_, _, fault): (Time, &str, &Fault)| match fault {
+        let spares_managers = |injection: &Injection| match &*injection.fault {
             Fault::Crash { .. } | Fault::Unhealthy { .. } | Fault::Registry { .. } => true,
             Fault::PowerCut(host)
             | Fault::KillDaemon(host)
             | Fault::StopHost(host)
             | Fault::StopDaemon(host)
             | Fault::Pause(host) => is_worker(host),
-            _ => role_of(world, fault) != FaultRole::Failure,
+            // A backup can hold other services.
+            Fault::Restore { .. } => false,
+            _ => injection.role != FaultRole::Failure,
         };
         !self.has_gap
             && !self.has_changed_service

@@ -13,7 +13,6 @@ use crate::session::shell::verb::{
 use crate::session::shell::{LabCommand, lab_command, parse_script};
 use crate::session::{AddedNames, POWER_PROGRAMS};
 use crate::shell::syntax::{Command, Kind, List};
-use crate::swarm::daemon::registry::RegistryChange;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -357,7 +356,7 @@ fn lab_effects(command: &LabCommand, healthy: LinkSpec) -> Vec<(Change, Scope)> 
         LabCommand::Clock { host, change: ClockChange::Jump(_) } => effect(Adjusts, &["clock", host]),
         LabCommand::Clock { host, change: ClockChange::Drift(drift) } => effect(setting(*drift == 0), &["drift", host]),
         LabCommand::Disk { host, state } => effect(setting(*state == DiskState::Ok), &["disk", host]),
-        LabCommand::Registry { state, hosts } => per_host(setting(*state == RegistryChange::Up), "registry", hosts),
+        LabCommand::Registry { state, hosts } => per_host(setting(state.is_repair()), "registry", hosts),
         LabCommand::Image { image, changes, .. } => {
             effect(setting(changes.last() == Some(&ImageChange::Ok)), &["image", image])
         }

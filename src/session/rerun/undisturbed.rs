@@ -1,12 +1,11 @@
 //! A session that ignores faults, drains and their like, so that a scenario can show what happens without them.
 
 use crate::engine::{Duration, Time};
-use crate::observe::events::role_of;
 use crate::predicate::{Condition, Watcher};
 use crate::session::effect::Effect;
 use crate::session::terminal::Process;
 use crate::session::{CompletedCommand, Session, TerminalId};
-use crate::swarm::world::{Fault, FaultRole, World};
+use crate::swarm::world::{Fault, FaultRole};
 use std::collections::{BTreeMap, VecDeque};
 
 /// Something that can get in the way of an update.
@@ -21,8 +20,8 @@ pub(crate) enum Disruption {
 }
 
 impl Disruption {
-    pub(crate) fn of_fault(world: &World, fault: &Fault) -> Option<Self> {
-        if role_of(world, fault) != FaultRole::Failure {
+    pub(crate) fn of_fault(fault: &Fault, role: FaultRole) -> Option<Self> {
+        if role != FaultRole::Failure {
             return None;
         }
         Some(match fault {
@@ -83,7 +82,7 @@ impl Session {
     /// Whether a fault is left out. So is the repair of one that was, because its error could end a script.
     pub(in crate::session) fn is_spared(&self, fault: &Fault) -> bool {
         let Some(undisturbed) = &self.undisturbed else { return false };
-        let disruption = Disruption::of_fault(&self.world, fault);
+        let disruption = Disruption::of_fault(fault, self.world.impact_of(fault).role);
         disruption.is_some_and(|it| undisturbed.omits(it, self.world.now())) || self.world.check_fault(fault).is_err()
     }
 

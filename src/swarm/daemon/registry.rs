@@ -54,6 +54,17 @@ pub enum RegistryChange {
     Slow(Duration),
 }
 
+impl RegistryChange {
+    /// Whether it leaves the registries up, and without a delay.
+    pub(crate) fn is_repair(self) -> bool {
+        match self {
+            Self::Down(_) => false,
+            Self::Up => true,
+            Self::Slow(delay) => delay == Duration::ZERO,
+        }
+    }
+}
+
 /// How the registries fail. Of two outages, a request meets the lesser first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Outage {

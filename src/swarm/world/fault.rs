@@ -5,9 +5,12 @@ mod apply;
 mod backup;
 mod check;
 mod flap;
+mod impact;
 
 pub use backup::Backup;
 pub use flap::Flaps;
+pub use impact::Impact;
+pub(crate) use impact::{FaultEffect, FaultRole, FaultTarget};
 
 use super::record::TraceEvent;
 use super::{Env, HostSpec, SWARM_PORT, World};
@@ -151,21 +154,7 @@ pub enum Fault {
     AddHosts(Arc<[HostSpec]>),
 }
 
-/// What injecting a fault does to the cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum FaultRole {
-    Failure,
-    Repair,
-    /// It changes how the lab works, and is never blamed.
-    Setting,
-}
-
 impl Fault {
-    /// Whether it only changes how tasks are scheduled, or which hosts exist.
-    pub(crate) fn is_setting(&self) -> bool {
-        matches!(self, Self::Policy(_) | Self::Rebalancer(_) | Self::Queue(_) | Self::AddHosts(_))
-    }
-
     /// The port of a host that it makes unreachable (`true`) or reachable again (`false`).
     pub(crate) fn port_change(&self) -> Option<(HostId, u16, bool)> {
         match *self {
@@ -186,13 +175,19 @@ impl Fault {
     }
 }
 
-/// A fault, when it was injected, and by which command.
-pub(super) type Injection = (Time, Arc<str>, Arc<Fault>);
+/// A fault that has been injected.
+#[derive(Clone, Debug)]
+pub(crate) struct Injection {
+    pub(crate) at: Time,
+    pub(crate) command: Arc<str>,
+    pub(crate) fault: Arc<Fault>,
+    pub(crate) role: FaultRole,
+}
 
 impl Env {
     /// Every fault so far, also while the trace is off, and after it has been pruned.
-    pub(crate) fn injections(&self) -> impl Iterator<Item = (Time, &str, &Fault)> {
-        self.injections.iter().map(|(at, command, fault)| (*at, &**command, &**fault))
+    pub(crate) fn injections(&self) -> impl Iterator<Item = &Injection> {
+        self.injections.iter()
     }
 }
 
@@ -223,18 +218,20 @@ impl World {
 
     fn record_and_apply(&mut self, fault: Fault, text: &str) {
         self.wake_for(&fault);
-        let (text, recorded): (Arc<str>, _) = (text.into(), Arc::new(fault.clone()));
-        let injection = (self.now(), text.clone(), recorded.clone());
+        let text = Arc::<str>::from(text);
+        let recorded = Arc::new(fault.clone());
+        let impact = Arc::new(self.impact_of(&fault));
+        let injection = Injection { at: self.now(), command: text.clone(), fault: recorded.clone(), role: impact.role };
         Arc::make_mut(&mut self.env.injections).push(injection);
-        self.input(TraceEvent::Fault { text, fault: recorded });
+        self.input(TraceEvent::Fault { text, fault: recorded, impact });
         self.apply(fault);
     }
 
     /// Whether this run has had a bad link or disk, a firewall or a user's score, which model 1.10 treated differently.
     pub(crate) fn differs_from_model_1_10(&self) -> bool {
-        let has_corrected_fault = self.env.injections().any(|(_, _, fault)| {
+        let has_corrected_fault = self.env.injections().any(|injection| {
             matches!(
-                fault,
+                *injection.fault,
                 Fault::Disk { .. } | Fault::DiskFull(_) | Fault::Firewall { .. } | Fault::Policy(Policy::Custom { .. })
             )
         });
@@ -244,7 +241,7 @@ impl World {
     /// Whether this run has had a registry that can fail, a wrong clock or a slowed full disk, which model 1.11 treated
     /// differently.
     pub(crate) fn differs_from_model_1_11(&self) -> bool {
-        let has_corrected_fault = self.env.injections().any(|(_, _, fault)| match fault {
+        let has_corrected_fault = self.env.injections().any(|injection| match &*injection.fault {
             Fault::Registry { .. }
             | Fault::ClockJump { .. }
             | Fault::ClockDrift { .. }

@@ -1,6 +1,6 @@
 //! Trace events, as structured data. Other modules render them as text.
 
-use super::fault::Fault;
+use super::fault::{Fault, Impact};
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
 use crate::swarm::api;
@@ -28,8 +28,10 @@ pub enum TraceEvent {
     Fault {
         /// The command as given.
         text: Arc<str>,
-        /// The fault, from which observers derive the active faults and the affected hosts.
+        /// The fault.
         fault: Arc<Fault>,
+        /// Its role and effects, from which observers derive the active faults and the affected hosts.
+        impact: Arc<Impact>,
     } = 1,
     /// A daemon finished starting.
     DaemonUp {

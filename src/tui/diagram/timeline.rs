@@ -209,7 +209,7 @@ fn leaders(cx: &ViewContext<'_>, present: Time, gap: i64) -> Vec<LeaderSpan> {
 fn markers(cx: &ViewContext<'_>, session: &Session, gap: i64) -> Vec<Marker> {
     // The next step of a presentation may inject its fault in the instant of the stop.
     let now = session.world().now();
-    let has_injected = session.world().env.injections().any(|(at, ..)| at == now);
+    let has_injected = session.world().env.injections().any(|injection| injection.at == now);
     let count = cx.chronicle.faults.partition_point(|(at, ..)| *at < now || (*at == now && has_injected));
     let groups = cx.chronicle.faults[..count].chunk_by(|a, b| millis(a.0) / gap == millis(b.0) / gap);
     let faults = groups.filter_map(|group| {

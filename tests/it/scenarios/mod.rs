@@ -8,6 +8,7 @@ mod effects;
 mod equivalence;
 mod false_passes;
 mod fast_paths;
+mod fault_roles;
 mod gates;
 mod incremental;
 mod last_screen;

@@ -76,3 +76,17 @@ fn a_request_through_a_proxy_shows_both_hops() {
         shows(&mut lab, (120, 35), &["This request: px.1 called"]);
     }
 }
+
+#[test]
+fn the_history_of_a_link_has_only_what_changed_that_link() {
+    let mut lab = swarm();
+    run(&mut lab, "docker service create -d --name web --health-cmd true --health-interval 1s nginx", 15);
+    let own = ["partition w3 | m1 m2 m3 w1 w2", "heal w3", "cut w2 -> w3"];
+    let others = ["unhealthy web.1", "heal m1", "disk w2 full", "link w2 m1 down", "link w2 m1 up"];
+    for line in own.iter().chain(&others) {
+        run(&mut lab, line, 1);
+    }
+    press(&mut lab, "esc 3 down enter");
+    let screen = shows(&mut lab, NORMAL, &own.map(|line| format!("s  {line}")).each_ref().map(String::as_str));
+    assert!(others.iter().all(|line| !screen.contains(&format!("s  {line}"))), "{screen}");
+}

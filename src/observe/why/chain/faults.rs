@@ -4,52 +4,17 @@
 //! active until that same component is repaired, so a repaired or unrelated fault is never blamed. Swarm's requirements
 //! are built on top: a node needs a path to the leader through some manager, and a leader needs to reach a majority.
 //!
-//! Faults are interpreted from their [`Fault`] values, never from the command text.
+//! What a fault does comes from its recorded [`Impact`], never from the command text.
 
-use crate::engine::{Duration, Time};
+use crate::engine::Time;
 use crate::net::{HostId, Quality};
 use crate::observe::WorldView;
-use crate::observe::events::restores;
 use crate::observe::why::base::history::History;
-use crate::swarm::daemon::registry::RegistryChange;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, FaultRole, SWARM_PORT};
+use crate::swarm::world::{Fault, FaultEffect, FaultRole, FaultTarget, Impact};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-
-/// The largest clock offset that cannot invalidate a certificate. A root certificate is backdated by this much.
-const MAX_CLOCK_OFFSET: Duration = Duration::from_minutes(5);
-
-/// The largest clock drift, in parts per billion, that does not disturb timers.
-const MAX_CLOCK_DRIFT: i64 = 100_000_000;
-
-/// A component that can fail and be repaired.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum FaultTarget {
-    /// A host's daemon is running.
-    Host(HostId),
-    /// A host has power.
-    Power(HostId),
-    /// Packets from the first host reach the second.
-    Path(HostId, HostId),
-    /// Like `Path`, but ignoring random packet loss.
-    Link(HostId, HostId),
-    /// The host's swarm port is open.
-    Port(HostId),
-    /// The link between two hosts is no worse than the default.
-    LinkQuality(HostId, HostId),
-    /// The disk has its normal latency.
-    DiskLatency(HostId),
-    /// The disk has free space.
-    DiskSpace(HostId),
-    /// The clock is within tolerance.
-    Clock(HostId),
-    /// The registries are up.
-    Registries,
-    /// The registries are reachable from this host.
-    RegistriesOf(HostId),
-}
 
 /// The state of a component at one point in the trace.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -76,11 +41,12 @@ impl History<'_> {
 
     /// `None` unless the record is a fault, a repair or a setting.
     pub(in crate::observe::why) fn fault_role(&self, index: usize) -> Option<FaultRole> {
-        Some(match self.fault(index)? {
-            fault if fault.is_setting() => FaultRole::Setting,
-            fault if self.is_repair(fault) => FaultRole::Repair,
-            _ => FaultRole::Failure,
-        })
+        Some(self.impact(index)?.role)
+    }
+
+    fn impact(&self, index: usize) -> Option<&Impact> {
+        let TraceEvent::Fault { impact, .. } = self.event_at(index) else { return None };
+        Some(impact)
     }
 
     /// The fault at `index`.
@@ -101,106 +67,16 @@ impl History<'_> {
         self.faults_before(at).iter().copied().rfind(|index| self.fault(*index).is_some_and(&predicate))
     }
 
-    /// Whether the action is a repair.
-    pub(super) fn is_repair(&self, fault: &Fault) -> bool {
-        restores(self.world, fault)
-    }
-
-    /// Whether a fault breaks (`true`) or repairs (`false`) a component, or `None` if it does not affect it.
-    fn fault_effect(&self, fault: &Fault, component: FaultTarget) -> Option<bool> {
-        let pair = |a: &HostId, b: &HostId, x: HostId, y: HostId| (*a, *b) == (x, y) || (*a, *b) == (y, x);
-        let effect = Some::<bool>;
-        match (component, fault) {
-            (
-                FaultTarget::Host(target),
-                Fault::PowerCut(host)
-                | Fault::StopHost(host)
-                | Fault::KillDaemon(host)
-                | Fault::StopDaemon(host)
-                | Fault::Pause(host),
-            ) if *host == target => effect(true),
-            (FaultTarget::Host(target), Fault::Boot(host) | Fault::Resume(host)) if *host == target => effect(false),
-            (FaultTarget::Power(target), Fault::PowerCut(host) | Fault::StopHost(host)) if *host == target => {
-                effect(true)
-            }
-            (FaultTarget::Power(target), Fault::Boot(host)) if *host == target => effect(false),
-            (FaultTarget::Link(..), Fault::Link { spec, .. }) if spec.quality() != Quality::Dead => None,
-            (FaultTarget::Link(from, to), _) => self.fault_effect(fault, FaultTarget::Path(from, to)),
-            (FaultTarget::Path(from, to), Fault::Partition(groups)) => {
-                let groups_of = |host: HostId| groups.iter().filter(move |group| group.contains(&host));
-                let apart = groups_of(from).all(|group| !group.contains(&to));
-                (apart && groups_of(from).next().is_some() && groups_of(to).next().is_some()).then_some(true)
-            }
-            (FaultTarget::Path(from, to), Fault::Cut { from: a, to: b }) if (*a, *b) == (from, to) => effect(true),
-            (FaultTarget::Path(..), Fault::Heal) => effect(false),
-            (FaultTarget::Path(from, to), Fault::HealHosts(hosts)) if hosts.contains(&from) || hosts.contains(&to) => {
-                effect(false)
-            }
-            (FaultTarget::Path(from, to), Fault::LinkDown { a, b, down }) if pair(a, b, from, to) => effect(*down),
-            (FaultTarget::Path(from, to), Fault::LinkFlaps { a, b, every }) if pair(a, b, from, to) => {
-                effect(every.is_some())
-            }
-            (FaultTarget::Path(from, to), Fault::Link { a, b, spec })
-                if pair(a, b, from, to) && spec.quality() >= Quality::TooLossy =>
-            {
-                effect(true)
-            }
-            (FaultTarget::LinkQuality(from, to), Fault::Link { a, b, .. }) if pair(a, b, from, to) => {
-                effect(!self.is_repair(fault))
-            }
-            (FaultTarget::Path(from, to), Fault::Interface { host, .. }) if from != to && [from, to].contains(host) => {
-                fault.cable_change().map(|(_, is_unplugged)| is_unplugged)
-            }
-            (FaultTarget::Port(target), Fault::BlockOut { host, port: SWARM_PORT }) if *host == target => effect(true),
-            (FaultTarget::Port(target), Fault::Unblock(host)) if host.is_none_or(|host| host == target) => {
-                effect(false)
-            }
-            (FaultTarget::Port(target), _) => {
-                let (host, port, is_closed) = fault.port_change()?;
-                (host == target && port == SWARM_PORT).then_some(is_closed)
-            }
-            (FaultTarget::DiskLatency(target), Fault::FullDiskLatency(host, _)) if *host == target => effect(true),
-            (FaultTarget::DiskLatency(target), Fault::Disk { host, .. }) if *host == target => {
-                effect(!self.is_repair(fault))
-            }
-            (FaultTarget::DiskSpace(target), Fault::DiskFull(host) | Fault::DiskExhausted(host)) if *host == target => {
-                effect(true)
-            }
-            (FaultTarget::DiskSpace(target), Fault::Disk { host, .. }) if *host == target => effect(false),
-            (FaultTarget::Clock(target), Fault::ClockDrift { host, drift }) if *host == target => {
-                effect(drift.abs() > MAX_CLOCK_DRIFT)
-            }
-            (FaultTarget::Registries, Fault::Registry { change, hosts }) if hosts.is_empty() => {
-                effect(matches!(change, RegistryChange::Down(_)))
-            }
-            (FaultTarget::RegistriesOf(target), Fault::Registry { change, hosts }) if hosts.contains(&target) => {
-                effect(matches!(change, RegistryChange::Down(_)))
-            }
-            (FaultTarget::RegistriesOf(_), Fault::Registry { change: RegistryChange::Up, hosts })
-                if hosts.is_empty() =>
-            {
-                effect(false)
-            }
-            _ => None,
-        }
-    }
-
     /// The state of a component just before `at`.
     fn fault_state(&self, at: usize, component: FaultTarget) -> FaultState {
-        let mut offset = Duration::ZERO;
         self.faults_before(at).iter().fold(FaultState::default(), |mut state, &index| {
             let change = match (component, self.fault(index)) {
-                // Clock offsets accumulate.
-                (FaultTarget::Clock(target), Some(Fault::ClockJump { host, by })) if *host == target => {
-                    offset += *by;
-                    Some(offset > MAX_CLOCK_OFFSET || -offset > MAX_CLOCK_OFFSET)
-                }
                 // Lowering the loss rate repairs a lossy link, but not a cut one.
                 (FaultTarget::Path(from, to) | FaultTarget::Link(from, to), Some(Fault::Link { a, b, spec }))
                     if spec.quality() < Quality::TooLossy && [(*a, *b), (*b, *a)].contains(&(from, to)) =>
                 {
                     let lossy = state.broken.and_then(|broken| self.fault(broken));
-                    matches!(lossy, Some(Fault::Link { .. })).then_some(false)
+                    matches!(lossy, Some(Fault::Link { .. })).then_some(FaultEffect::Restores)
                 }
                 // Workers accept no connections on the swarm port.
                 (FaultTarget::Port(target), Some(fault))
@@ -209,14 +85,14 @@ impl History<'_> {
                 {
                     None
                 }
-                (_, fault) => fault.and_then(|fault| self.fault_effect(fault, component)),
+                _ => self.impact(index).and_then(|impact| impact.on(component)),
             };
             match change {
-                Some(true) => {
+                Some(FaultEffect::Breaks) => {
                     let first = state.broken.filter(|first| !self.replaces(index, *first));
                     (state.broken, state.last) = (first.or(Some(index)), Some(index));
                 }
-                Some(false) => {
+                Some(FaultEffect::Restores) => {
                     state.repaired = state.broken.take().map(|fault| (fault, index)).or(state.repaired);
                 }
                 None => {}

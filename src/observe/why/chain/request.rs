@@ -1,6 +1,5 @@
 //! Traces a failed request to the command or fault behind it.
 
-use super::faults::FaultTarget;
 use crate::engine::Time;
 use crate::i18n::t;
 use crate::net::HostId;
@@ -10,7 +9,7 @@ use crate::observe::{View, WorldView};
 use crate::swarm::network::path::DropCause;
 use crate::swarm::object::{Id, Mode, TaskState};
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, World};
+use crate::swarm::world::{Fault, FaultTarget, World};
 
 /// Explains why a request failed at time `at`. Empty if the cause is unknown.
 pub(crate) fn failure_explanation(world: &World, cause: DropCause, at: Time) -> Explanation {

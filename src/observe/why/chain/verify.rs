@@ -9,7 +9,7 @@ use crate::i18n::t;
 use crate::observe::why::base::explanation::{Explanation, Fact};
 use crate::observe::why::base::history::History;
 use crate::observe::{View, WorldView};
-use crate::swarm::world::{Fault, FaultRole, World};
+use crate::swarm::world::{FaultRole, World};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -95,12 +95,10 @@ impl History<'_> {
     fn injections(&self) -> Vec<Injection> {
         let typed = self.faults().iter().filter(|index| self.typed_at(**index).is_some());
         let injections = typed.filter_map(|&index| {
-            let is_setup =
-                matches!(self.fault(index), Some(Fault::Image { .. } | Fault::Backup { .. } | Fault::Restore { .. }));
             let is_fault = match self.fault_role(index)? {
                 FaultRole::Setting => return None,
-                FaultRole::Failure => !is_setup,
-                FaultRole::Repair => false,
+                FaultRole::Failure => true,
+                FaultRole::Repair | FaultRole::Preparation => false,
             };
             Some(Injection { at: self.records[index].at, command: self.fault_command(index)?.clone(), is_fault })
         });

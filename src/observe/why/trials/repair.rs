@@ -304,9 +304,9 @@ fn with_plan(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, advised: Advi
     Advised::new(finding.instead(advice, plan::line(&plan.steps)), later).with_others(others).observed(reminder)
 }
 
-/// Whether a fault came after an edit. The problem may then have begun with that.
+/// Whether a fault or a change of an image came after an edit. The problem may then have begun with that.
 fn has_later_fault(cx: &Context<'_>, edit: &Edit) -> bool {
     let history = &cx.history;
     let mut later = history.faults().iter().filter(|index| history.records[**index].at > edit.at);
-    later.any(|index| history.fault_role(*index) == Some(FaultRole::Failure))
+    later.any(|index| matches!(history.fault_role(*index), Some(FaultRole::Failure | FaultRole::Preparation)))
 }

@@ -49,8 +49,7 @@ pub(in crate::scenario::run) struct Reruns<'a> {
 impl<'a> Reruns<'a> {
     pub(in crate::scenario::run) fn new(plan: &'a Scenario, review: &'a Review<'a>, updates: &[Update]) -> Self {
         let world = review.session.world();
-        let faults =
-            world.env.injections().filter_map(|(at, _, fault)| Some((at, Disruption::of_fault(world, fault)?)));
+        let faults = world.env.injections().filter_map(|it| Some((it.at, Disruption::of_fault(&it.fault, it.role)?)));
         let mut all = Vec::from_iter(faults.chain(review.ledger.release_commands.disruptions.iter().copied()));
         all.sort_by_key(|(at, _)| *at);
         let times = |kind: Disruption| all.iter().filter(move |(_, it)| *it == kind).map(|(at, _)| *at);

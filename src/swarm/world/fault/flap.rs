@@ -91,10 +91,12 @@ impl World {
         flap.toggles_at = flap.toggles_at.saturating_add(flap.every);
         let Flap { every, down, .. } = *flap;
         self.wake_all();
+        let fault = Arc::new(Fault::LinkDown { a, b, down });
+        let impact = Arc::new(self.impact_of(&fault));
         self.set_link_down(a, b, down);
         let state = if down { "down" } else { "up" };
         let text = format!("link {} {} {state}", self.env.name(a), self.env.name(b));
-        self.env.record(TraceEvent::Fault { text: text.into(), fault: Arc::new(Fault::LinkDown { a, b, down }) });
+        self.env.record(TraceEvent::Fault { text: text.into(), fault, impact });
         self.env.kernel.schedule_in(every, Event::Flap(a, b, generation));
     }
 }

@@ -1,13 +1,14 @@
 //! The details dialog of a selected item: its state, then its causes, including any scheduling decision.
 
 use super::ViewPane;
-use crate::engine::EventId;
+use crate::engine::{EventId, Time};
 use crate::i18n::{Text, t};
 use crate::observe::decision::NodeScores;
 use crate::observe::entries;
 use crate::observe::why::event::{causes, direct_effects};
 use crate::session::{Session, Timeline};
 use crate::swarm::scheduler::Policy;
+use crate::swarm::world::record::TraceEvent;
 use crate::tui::canvas::Subject;
 use crate::tui::comparison::Comparison;
 use crate::tui::events::sentence;
@@ -145,16 +146,18 @@ fn link_details(cx: &ViewContext<'_>, theme: Theme, a: &str, b: &str) -> String 
         out += &format!("{ends}  {state}\n");
     }
     out.push('\n');
-    let now = world.now();
-    for (at, fault, _) in cx.chronicle.faults.iter().filter(|(at, ..)| *at <= now) {
-        if let Some((text, _)) = sentence(cx.timeline.present().world(), *fault, cx.words) {
-            let touches = text.split([' ', ',']).any(|word| word == a || word == b);
-            if touches || text.contains("heal") {
-                out += &format!("{at}  {text}\n");
-            }
+    let records = cx.timeline.present().world().env.trace.iter();
+    let mut history = Vec::new();
+    for record in records.filter(|record| (Time::ZERO..=world.now()).contains(&record.at)) {
+        if let TraceEvent::Fault { text, impact, .. } = &record.what
+            && impact.affects_link(first, second)
+        {
+            history.push(format!("{}  {text}\n", record.at));
         }
     }
-    out
+    // One command can inject several faults.
+    history.dedup();
+    out + &history.concat()
 }
 
 /// Says where a task is in A and in B, and then how each side decided. With `events`, each has its whole chain of events.

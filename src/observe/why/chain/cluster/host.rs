@@ -7,10 +7,9 @@ use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::why::base::explanation::Explanation;
 use crate::observe::why::base::history::History;
-use crate::observe::why::chain::faults::FaultTarget;
 use crate::swarm::network::{DATA_PORT, GOSSIP_PORT};
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, SWARM_PORT};
+use crate::swarm::world::{Fault, FaultTarget, SWARM_PORT};
 use std::collections::BTreeSet;
 
 impl History<'_> {

@@ -7,12 +7,12 @@ use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::why::base::explanation::{Explanation, Line};
 use crate::observe::why::base::history::History;
-use crate::observe::why::chain::faults::{FaultTarget, between, towards};
+use crate::observe::why::chain::faults::{between, towards};
 use crate::observe::why::chain::subject::Subject;
 use crate::swarm::object::Role;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Host, World};
+use crate::swarm::world::{FaultTarget, Host, World};
 use std::collections::BTreeSet;
 
 /// Whether a host's present node is a worker, and still has a Raft member.

@@ -8,13 +8,13 @@ use crate::net::HostId;
 use crate::observe::why::base::explanation::{Explanation, Line};
 use crate::observe::why::base::history::History;
 use crate::observe::why::base::scheduling::RejectedNode;
-use crate::observe::why::chain::faults::{FaultTarget, between};
+use crate::observe::why::chain::faults::between;
 use crate::observe::why::chain::subject::Subject;
 use crate::observe::why::chain::waits_for_node;
 use crate::swarm::object::{NodeKey, NodeState};
 use crate::swarm::scheduler::Filter;
-use crate::swarm::world::Fault;
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{Fault, FaultTarget};
 use std::collections::BTreeSet;
 
 /// Maximum number of nodes to explain. The rest are only counted.

@@ -13,7 +13,6 @@ use crate::observe::why::base::finding::between;
 use crate::observe::why::base::history::History;
 use crate::observe::why::chain::cause::{image_of, service_record_for_task};
 use crate::observe::why::chain::describe::with_reason;
-use crate::observe::why::chain::faults::FaultTarget;
 use crate::observe::why::chain::is_container_of;
 use crate::observe::why::chain::lines::collapse_restarts;
 use crate::swarm::daemon::engine::Container;
@@ -21,8 +20,8 @@ use crate::swarm::daemon::engine::access_log::{health_check_path, lacks_page};
 use crate::swarm::daemon::image::{ImageBehaviour, canonical, familiar, repository, without_digest};
 use crate::swarm::daemon::program;
 use crate::swarm::object::{Id, TaskState};
-use crate::swarm::world::Fault;
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{Fault, FaultTarget};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -33,7 +33,7 @@ impl History<'_> {
             TraceEvent::ContainerHealth { host, name, .. } => {
                 let start = started(name);
                 let is_unhealthy_fault = |index: &usize| match self.event_at(*index) {
-                    TraceEvent::Fault { text, fault } => {
+                    TraceEvent::Fault { text, fault, .. } => {
                         let target = text.strip_prefix("unhealthy ").map(str::trim);
                         matches!(**fault, Fault::Unhealthy { host: other, .. } if other == *host)
                             && target.is_some_and(|target| matches_target(name, target))

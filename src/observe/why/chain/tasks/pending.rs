@@ -11,7 +11,6 @@ use crate::i18n::{Text, ToText, t};
 use crate::observe::release::{Progress, Release};
 use crate::observe::why::base::explanation::state_name;
 use crate::observe::why::base::history::History;
-use crate::observe::why::chain::faults::FaultTarget;
 use crate::observe::why::chain::services::rollout::{self, update_wait_note};
 use crate::observe::words::docker_name_of;
 use crate::observe::{Task, WorldView};
@@ -21,8 +20,8 @@ use crate::swarm::daemon::registry::{ConnectError, PullFailure, domain};
 use crate::swarm::object::{self as swarm, Availability, NodeState, RestartCondition, TaskKey, TaskState};
 use crate::swarm::orchestrator::DelayedStartStatus;
 use crate::swarm::store::State;
-use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{FaultTarget, World};
 use std::sync::Arc;
 
 /// All notes on a task's current state.
