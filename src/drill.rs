@@ -60,7 +60,6 @@ pub type ReadFile<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, String>;
 
 /// What to rehearse.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Options {
     /// The name under which the stack is deployed.
     pub name: String,
@@ -85,7 +84,6 @@ pub struct Options {
 
 /// A stack, its cluster and the experiments to run.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Drill {
     /// If a service does not converge, the first is the deployment, and the others leave that service out.
     pub experiments: Vec<Experiment>,

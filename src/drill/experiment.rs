@@ -101,7 +101,6 @@ impl Step {
 
 /// One disruption of the stack, as a scenario.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Experiment {
     /// Such as `node-loss-w1`. Its file is `NAME.toml`.
     pub name: String,

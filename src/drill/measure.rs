@@ -27,7 +27,6 @@ pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The result of one experiment with one seed.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Measurement {
     pub(super) seed: u64,
     /// In the order of the experiment's services.

@@ -122,7 +122,6 @@ fn describe_change(result: &ServiceResult) -> &'static str {
 }
 
 /// The results of a drill.
-#[non_exhaustive]
 pub struct Report<'a> {
     /// A longer outage fails the drill, except in a quorum loss.
     pub max_outage: Option<Duration>,

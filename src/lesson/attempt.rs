@@ -7,7 +7,6 @@ use crate::session::{Input, MODEL, Observed, Recording, Timeline};
 use std::sync::Arc;
 
 /// A lesson that is ready for the student's next input.
-#[non_exhaustive]
 pub struct Attempt {
     /// The lab.
     pub timeline: Timeline,

@@ -141,7 +141,6 @@ fn is_topic(name: &str) -> bool {
 }
 
 /// An incident that is ready for the student's next input.
-#[non_exhaustive]
 pub struct Exercise {
     /// The lab.
     pub timeline: Timeline,

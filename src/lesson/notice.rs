@@ -5,7 +5,6 @@ use crate::i18n::{Locale, Text, t};
 
 /// A message about choosing, saving or resuming a lesson.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum Notice<'a> {
     /// The heading of the lesson list.
     List,

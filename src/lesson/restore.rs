@@ -40,7 +40,6 @@ pub fn revision(entry: &Entry, sources: &Sources, number: u32) -> Option<Arc<Les
 
 /// A lesson recording after replay on the current model.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Restored {
     /// The session at the end. Its own recording replays exactly.
     pub session: Session,

@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 /// Totals over the running containers that a name selects.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Usage {
     /// The cores used during the last whole second.
     pub cpu: f64,

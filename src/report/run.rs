@@ -9,7 +9,6 @@ use crate::scenario::{Override, Run, Scenario};
 use serde_json::json;
 
 /// The report of one run of a [`Scenario`].
-#[non_exhaustive]
 pub struct RunReport<'a> {
     plan: &'a Scenario,
     pub(crate) outcome: &'a Run,

@@ -44,7 +44,6 @@ pub(super) struct Subject {
 
 /// The results of `run` or `sweep` for one scenario.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Summary {
     pub(super) subject: Subject,
     pub(super) selection: SeedSelection,

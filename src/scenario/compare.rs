@@ -36,7 +36,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A scheduling policy to compare, with its rebalancer if it has one.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Candidate {
     pub(crate) name: String,
     pub(crate) commands: Vec<String>,
@@ -120,7 +119,6 @@ pub(crate) fn rounded(value: f64) -> f64 {
 
 /// The results of several policies over a range of seeds. The first policy is the baseline.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Comparison {
     pub(crate) scenario: String,
     pub(crate) file: String,

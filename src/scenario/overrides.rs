@@ -21,7 +21,6 @@ const MAX_DEPTH: usize = 16;
 /// An entry of a list is selected by its `name` or its number from 1. A value that is not valid TOML is a string.
 /// The name of an entry of `[vars]` stands for `vars.NAME`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Override {
     key: String,
     path: Vec<String>,

@@ -27,7 +27,6 @@ const MAX_RETARGETED: usize = 3;
 
 /// The size of a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Size {
     /// Injected faults, not counting their recoveries.
     pub faults: usize,
@@ -41,7 +40,6 @@ pub struct Size {
 
 /// A reduced scenario. `Display` compares its size with the original's.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Shrunk {
     /// The scenario file.
     pub text: String,

@@ -16,7 +16,6 @@ type Runs<'a> = [(&'a [Measured], &'a Observations)];
 
 /// A limit on a statistic of one measure, such as "p99 of the recovery time is at most 60s".
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Threshold {
     /// Its name, or a description if the file gives none.
     pub name: String,
@@ -34,7 +33,6 @@ pub struct Threshold {
 /// A check over a whole sweep. It is plain data, so merged shards can be checked without the scenario file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum SweepRule {
     /// At least one run must reach a condition.
     Sometimes {
@@ -51,7 +49,6 @@ pub enum SweepRule {
 
 /// The result of a [`SweepRule`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct SweepCheck {
     /// The name of the rule.
     pub name: String,

@@ -12,7 +12,6 @@ use crate::predicate::Quantity;
 
 /// A named number that is taken from each run.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ValueMeasure {
     /// Its name, which is unique among all measures.
     pub name: String,

@@ -30,7 +30,6 @@ const MAX_BRANCHES: usize = 2;
 #[derive(Clone, Debug, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum DiagramSubject {
     /// A host, by name.
     Host(String),
@@ -68,7 +67,6 @@ impl DiagramSubject {
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum DiagramInput {
     /// Shows the moment at this many milliseconds.
     Seek(u64),

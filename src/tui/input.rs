@@ -26,7 +26,6 @@ pub(crate) fn without_layout(key: &KeyEvent) -> KeyEvent {
 #[allow(missing_docs, reason = "each item mirrors the one of the same name in crossterm::event")]
 mod event {
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-    #[non_exhaustive]
     pub enum KeyCode {
         Char(char),
         F(u8),
@@ -73,7 +72,6 @@ mod event {
     }
 
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-    #[non_exhaustive]
     pub struct KeyEvent {
         pub code: KeyCode,
         pub modifiers: KeyModifiers,
@@ -93,7 +91,6 @@ mod event {
     }
 
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-    #[non_exhaustive]
     pub enum MouseEventKind {
         Down(MouseButton),
         Up(MouseButton),

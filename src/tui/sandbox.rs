@@ -6,7 +6,6 @@ use crate::swarm::world::WorldConfig;
 
 /// A cluster without services.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Sandbox {
     /// Three managers and three workers.
     Swarm,

@@ -6,7 +6,6 @@ use serde_json::{Value, json};
 
 /// An HTTP request to the Engine API.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ApiCall {
     /// The HTTP method.
     pub method: String,
@@ -40,7 +39,6 @@ impl ApiCall {
 
 /// The encoding of a response body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum BodyFormat {
     /// One JSON value per line.
     Json,
@@ -54,7 +52,6 @@ pub enum BodyFormat {
 
 /// The status and headers of a response.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct ResponseHead {
     /// The HTTP status.
     pub status: u16,
@@ -74,7 +71,6 @@ impl ResponseHead {
 
 /// One increment of a response.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ResponsePart {
     /// Set in the first part.
     pub head: Option<ResponseHead>,

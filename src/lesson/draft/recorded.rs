@@ -23,7 +23,6 @@ const MAX_CHECK_BYTES: usize = 1_000;
 
 /// A lesson derived from a recording.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Draft {
     /// Its `lesson.toml`.
     pub text: String,

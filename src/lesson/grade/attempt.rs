@@ -19,7 +19,6 @@ use std::sync::Arc;
 
 /// A graded recording.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Attempt {
     pub grade: Grade,
     /// The name of the file, without its extension.
@@ -167,7 +166,6 @@ fn missed_predictions(flow: &Flow) -> impl Iterator<Item = Text> {
 
 /// Grades the recordings of one course.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Grader<'a> {
     pub(super) course: &'a Course,
     pub(super) sources: &'a Sources,

@@ -16,7 +16,6 @@ const AFTERMATH: Duration = Duration::from_minutes(1);
 
 /// The result of verifying one incident.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Trial {
     /// The ids of its causes.
     pub causes: Vec<String>,

@@ -15,7 +15,6 @@ use std::sync::Arc;
 
 /// How a lesson fails a student who takes a detour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Flaw {
     /// The step completes, although the cluster lacks something that it has after the solution.
     FalseCompletion,
@@ -27,7 +26,6 @@ pub enum Flaw {
 
 /// A detour that a lesson does not survive.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Finding {
     /// The id of the step in which the flaw shows.
     pub step: String,
@@ -42,7 +40,6 @@ pub struct Finding {
 
 /// The result of [`try_detours`].
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct DetourReport {
     /// Number of detours played.
     pub played: usize,

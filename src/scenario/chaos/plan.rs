@@ -16,7 +16,6 @@ pub struct TimedCommand {
 
 /// A drawn fault and its recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Injection {
     /// Its name in `faults = [..]`.
     pub kind: &'static str,

@@ -16,7 +16,6 @@ const INERT_KEYS: [(&str, &str); 6] = [
 
 /// One key with the values to try, parsed from `KEY=A,B,C`. The key is that of an [`Override`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Axis {
     /// The key, as written.
     pub key: String,
@@ -76,7 +75,6 @@ fn split_values(text: &str) -> Result<Vec<String>, String> {
 ///
 /// Points are numbered so that the last key changes fastest.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Grid {
     pub(crate) axes: Vec<Axis>,
 }

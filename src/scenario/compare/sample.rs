@@ -91,7 +91,6 @@ impl From<Option<f64>> for Reading {
 
 /// The metrics of one run.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Sample {
     pub(crate) metrics: [Reading; Metric::ALL.len()],
     /// The values of the scenario's [`OwnMeasure`]s.

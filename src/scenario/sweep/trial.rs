@@ -71,7 +71,6 @@ impl Finding {
 
 /// The result of one seed.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Trial {
     /// The seed.
     pub seed: u64,

@@ -52,7 +52,6 @@ pub fn lessons_folder() -> Option<PathBuf> {
 
 /// Who may read a file that is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Access {
     /// Only its owner.
     Private,

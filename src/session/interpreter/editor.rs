@@ -26,7 +26,6 @@ const END_OF_INPUT: &str = "end of input";
 
 /// A file that an editor command has opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct EditRequest {
     /// The host that stores the file.
     pub host: HostId,
@@ -42,14 +41,12 @@ pub struct EditRequest {
 
 /// The result of checking a stack file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FileCheck {
     /// The file is not a stack file.
     Skipped,
     /// No error was found. Deploying can still fail, for example on a missing external network.
     Passed,
     /// The first error that `docker stack deploy` would report.
-    #[non_exhaustive]
     Failed {
         /// The line, counted from 1, if it is known.
         line: Option<usize>,

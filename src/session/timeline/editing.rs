@@ -42,7 +42,6 @@ impl Timeline {
 
 /// A failure of an external editor, for a front end to report.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum EditorNotice {
     /// The temporary copy could not be created, for this reason.
     NoCopy(String),

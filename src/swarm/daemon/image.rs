@@ -280,7 +280,7 @@ impl Catalogue {
         let behaviour = described.unwrap_or(&self.default_behaviour);
         // A repository described by a scenario has every tag.
         let check_tag =
-            tag != "latest" && described.is_none_or(|image| image.official) && official::of(repository).is_some();
+            tag != "latest" && described.is_none_or(|image| image.official) && official::has_known_tags(repository);
         if check_tag && !official::has_tag(name) {
             return Arc::new(ImageBehaviour { missing: true, ..(**behaviour).clone() });
         }

@@ -46,7 +46,6 @@ const DIAGRAM_VIEWS: usize = 2;
 #[derive(Clone, Debug, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum PaneInput {
     /// Sets the width of the console.
     Columns(u16),

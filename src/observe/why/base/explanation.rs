@@ -5,7 +5,6 @@ use crate::i18n::{Locale, Text, ToText, t};
 
 /// The output of `why`. `Display` renders it in English.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Explanation {
     pub(in crate::observe::why) lines: Vec<Line>,
 }
@@ -151,7 +150,6 @@ impl From<Text> for Explanation {
 
 /// A statement in an explanation, such as the fault or the command that is blamed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Fact {
     /// The kind of line, or a message id from `locales/en` without its `why_` prefix: `because`, `fault`, `command`.
     /// Ids may change between releases.
@@ -190,7 +188,6 @@ impl Fact {
 /// The reason that a subject cannot be explained. `Display` renders it in English.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-#[non_exhaustive]
 pub struct Error(pub(crate) Text);
 
 impl Error {

@@ -11,7 +11,6 @@ use std::sync::Arc;
 
 /// Statistics of the requests whose result is known.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct RequestStats {
     /// Successful and failed requests together.
     pub total: u64,
