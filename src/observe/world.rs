@@ -171,7 +171,7 @@ impl<'a> WorldView<'a> {
             state: text(task.status.state.as_str()),
             message: text(task.status.message),
             error: task.status.err.as_ref().map(|error| error.text().clone()).unwrap_or_default(),
-            cause: task.status.err.as_ref().map(|error| error.cause().clone()).unwrap_or_default(),
+            cause: task.error_cause().cloned().unwrap_or_default(),
             image: task.spec.image.clone(),
             version: task.spec_version,
             addresses: Arc::default(),

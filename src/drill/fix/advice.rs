@@ -508,7 +508,7 @@ impl Advisor<'_> {
             }
             Some(ErrorCause::Mount) => Advice::without_fix("volumes", "correct the mount"),
             Some(ErrorCause::Pull(_)) => check("image", "the image name and tag"),
-            Some(ErrorCause::Other) => check("", "what its error names"),
+            Some(ErrorCause::DiskFull | ErrorCause::Other) => check("", "what its error names"),
         }
     }
 }

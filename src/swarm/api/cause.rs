@@ -7,6 +7,7 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) enum ErrorCause {
     Pull(Arc<PullFailure>),
+    DiskFull,
     /// A mount is invalid, or cannot be made.
     Mount,
     /// The container's program cannot be executed.

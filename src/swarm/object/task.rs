@@ -2,7 +2,7 @@
 
 use super::{Attachment, Generic, Id, Meta, NodeKey, PortConfig, ServiceKey, TaskError, TaskKey, TaskSpec};
 use crate::engine::Time;
-use crate::swarm::api::Driver;
+use crate::swarm::api::{Driver, ErrorCause};
 use std::sync::Arc;
 
 /// A task: one run of a container in one slot on one node. Tasks are replaced, never moved or restarted.
@@ -161,6 +161,11 @@ impl TaskState {
 }
 
 impl Task {
+    /// The cause of the error in its status, if it has one.
+    pub(crate) fn error_cause(&self) -> Option<&ErrorCause> {
+        self.status.err.as_ref().map(TaskError::cause)
+    }
+
     /// The task's display name, such as `web.3`. For slot 0 the node ID replaces the number. That includes the
     /// first slot of a replicated job.
     pub fn name(&self) -> String {

@@ -4,7 +4,7 @@
 
 use super::{Engine, EngineOutbox, EngineTimer};
 use crate::engine::{Duration, Time};
-use crate::swarm::api::ApiError;
+use crate::swarm::api::{ApiError, ErrorCause};
 
 /// Something new that the engine has to store.
 #[derive(Clone, Copy, Debug)]
@@ -58,7 +58,8 @@ impl Engine {
         let needs_space =
             self.rules.full_disks_refuse_clients || matches!(write, DiskWrite::Task { .. } | DiskWrite::Build);
         if disk_full && needs_space {
-            return Err(ApiError::new(500, format!("{}: no space left on device", write.failed_operation())));
+            let message = format!("{}: no space left on device", write.failed_operation());
+            return Err(ApiError::new(500, message).because(ErrorCause::DiskFull));
         }
         Ok(())
     }

@@ -9,16 +9,17 @@
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::why::base::explanation::Line;
-use crate::observe::why::base::finding::between;
 use crate::observe::why::base::history::History;
 use crate::observe::why::chain::cause::{image_of, service_record_for_task};
 use crate::observe::why::chain::describe::with_reason;
 use crate::observe::why::chain::is_container_of;
 use crate::observe::why::chain::lines::collapse_restarts;
+use crate::swarm::api::ErrorCause;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::engine::access_log::{health_check_path, lacks_page};
 use crate::swarm::daemon::image::{ImageBehaviour, canonical, familiar, repository, without_digest};
 use crate::swarm::daemon::program;
+use crate::swarm::daemon::registry::{ConnectError, PullFailure, domain};
 use crate::swarm::object::{Id, TaskState};
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Fault, FaultTarget};
@@ -308,29 +309,42 @@ impl History<'_> {
         self.failure_at(chain, link).into_iter().collect()
     }
 
-    /// Whether a failed pull has asked a registry in the cluster, which the fault `registry` does not affect.
-    fn is_from_own_registry(&self, error: &str) -> bool {
-        between(error, "https://", "/v2/").is_some_and(|domain| self.world.registry_address(domain).is_some())
+    /// What an image or the registries contributed to a task's failed pull, if anything.
+    fn pull_failure_cause(&self, at: usize, task: Id, failure: &PullFailure) -> Option<FailureCause> {
+        let error = match failure {
+            PullFailure::Missing | PullFailure::Denied | PullFailure::NoCredentials => {
+                return Some(FailureCause::Refused);
+            }
+            PullFailure::Download(ConnectError::ResponseTimeout) => return Some(FailureCause::SlowPull),
+            PullFailure::Download(_) => return Some(FailureCause::Unreachable),
+            PullFailure::Resolve(error) => error,
+        };
+        match error {
+            ConnectError::ResponseTimeout => Some(FailureCause::SlowPull),
+            ConnectError::Lookup { .. } | ConnectError::NetworkUnreachable(_) | ConnectError::Status(_) => {
+                Some(FailureCause::Unreachable)
+            }
+            // The fault `registry` does not affect a registry in the cluster.
+            ConnectError::Refused(_) => {
+                let own = image_of(self, at, task).and_then(|image| self.world.registry_address(domain(image)));
+                own.is_none().then_some(FailureCause::Unreachable)
+            }
+            ConnectError::NotARegistry => Some(FailureCause::Refused),
+            ConnectError::NoRoute(_) | ConnectError::DialTimeout(_) | ConnectError::PlainHttp => None,
+        }
     }
 
     /// Like `failures_at`, for a link other than a container start.
     fn failure_at(&self, chain: &[usize], link: usize) -> Option<FailureCause> {
         match self.event_at(chain[link]) {
-            TraceEvent::Task { state, err: Some(err), from, .. }
+            TraceEvent::Task { id, state, err: Some(err), from, .. }
                 if *state == TaskState::Preparing || (*state == TaskState::Rejected && from.is_some()) =>
             {
-                let mentions = |words: &[&str]| words.iter().any(|word| err.contains(word));
-                if mentions(&["timeout awaiting response headers"]) {
-                    return Some(FailureCause::SlowPull);
+                match err.cause() {
+                    ErrorCause::Pull(failure) => self.pull_failure_cause(chain[link], *id, failure),
+                    ErrorCause::DiskFull => Some(FailureCause::DiskFull),
+                    _ => None,
                 }
-                let is_outage = err.ends_with("connection refused") && !self.is_from_own_registry(err);
-                if is_outage || mentions(&["network is unreachable", "failed to copy", "unexpected status from"]) {
-                    return Some(FailureCause::Unreachable);
-                }
-                if mentions(&["no space left on device"]) {
-                    return Some(FailureCause::DiskFull);
-                }
-                mentions(&["not found", "pull access denied", "No such image"]).then_some(FailureCause::Refused)
             }
             // The latest status of a task that is still pulling its image.
             TraceEvent::Task {

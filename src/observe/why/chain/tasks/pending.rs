@@ -14,6 +14,7 @@ use crate::observe::why::base::history::History;
 use crate::observe::why::chain::services::rollout::{self, update_wait_note};
 use crate::observe::words::docker_name_of;
 use crate::observe::{Task, WorldView};
+use crate::swarm::api::ErrorCause;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::{canonical, familiar, without_digest};
 use crate::swarm::daemon::registry::{ConnectError, PullFailure, domain};
@@ -215,19 +216,21 @@ fn pulling_note(history: &History<'_>, task: &Task) -> Option<Text> {
 
 /// Explains a rejected pull: no connection, an image that was never pushed, or a login that was not forwarded.
 fn undistributed_image_note(world: &World, task: &Task) -> Option<Text> {
-    let denied = task.error.starts_with("pull access denied");
-    if &*task.state != "rejected" || !(denied || task.error.contains("failed to resolve reference")) {
+    let ErrorCause::Pull(failure) = &task.cause else { return None };
+    if &*task.state != "rejected" {
         return None;
     }
-    if task.error.ends_with(&ConnectError::PlainHttp.to_string()) {
-        return Some(t!(cause_plain_registry, nodes = task.node, registry = domain(&task.image)));
-    }
-    if task.error.contains("unexpected status from") {
-        return Some(t!(images_why_registry_status, registry = domain(&task.image)));
-    }
-    if task.error.contains("failed to do request") {
-        return Some(t!(images_why_connection_failed, node = task.node, registry = domain(&task.image)));
-    }
+    let registry = domain(&task.image);
+    let denied = match &**failure {
+        PullFailure::Download(_) => return None,
+        PullFailure::Resolve(ConnectError::PlainHttp) => {
+            return Some(t!(cause_plain_registry, nodes = task.node, registry));
+        }
+        PullFailure::Resolve(ConnectError::Status(_)) => return Some(t!(images_why_registry_status, registry)),
+        PullFailure::Missing | PullFailure::NoCredentials | PullFailure::Resolve(ConnectError::NotARegistry) => false,
+        PullFailure::Resolve(_) => return Some(t!(images_why_connection_failed, node = task.node, registry)),
+        PullFailure::Denied => true,
+    };
     let (registry, image) = (&world.env.registry, familiar(without_digest(&task.image)));
     let exists = registry.expected(&task.image).is_some();
     if registry.is_local_name(image) && !exists {

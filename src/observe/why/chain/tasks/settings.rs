@@ -5,7 +5,8 @@ use crate::i18n::{Text, t};
 use crate::observe::why::base::explanation::Explanation;
 use crate::observe::why::base::history::History;
 use crate::swarm::api;
-use crate::swarm::object::{TaskState, UpdateState};
+use crate::swarm::api::ErrorCause;
+use crate::swarm::object::{TaskError, TaskState, UpdateState};
 use crate::swarm::scheduler::Filter;
 use crate::swarm::world::record::TraceEvent;
 
@@ -129,8 +130,9 @@ impl History<'_> {
                         matches!(self.event_at(*index), TraceEvent::ContainerHealth { healthy: false, .. })
                     };
                     let near = &chain[link..chain.len().min(link + 3)];
+                    let cause = err.as_ref().map(TaskError::cause);
                     let is_unhealthy =
-                        err.as_ref().is_some_and(|err| err.contains("unhealthy")) || near.iter().any(unhealthy);
+                        cause == Some(&ErrorCause::Exited { is_unhealthy: true }) || near.iter().any(unhealthy);
                     vec![if is_unhealthy { SpecSetting::Health } else { SpecSetting::Program }]
                 }
                 _ => continue,

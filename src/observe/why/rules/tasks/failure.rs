@@ -12,6 +12,7 @@ use crate::observe::why::rules::networking::network;
 use crate::observe::why::rules::services::storage;
 use crate::observe::words::docker_name_of;
 use crate::shell::quote;
+use crate::swarm::api::ErrorCause;
 use crate::swarm::daemon::engine::networking::bound_ports;
 use crate::swarm::daemon::engine::{Container, ContainerState};
 use crate::swarm::daemon::health::HealthStatus;
@@ -107,7 +108,7 @@ pub(in crate::observe::why::rules) fn has_ended_from_outside(cx: &Context<'_>, t
     match cx.container_of(task) {
         _ if error.contains("No such container") => true,
         Some(container) => was_stopped_from_outside(cx, container),
-        None => error.starts_with("task: non-zero exit"),
+        None => matches!(task.error_cause(), Some(ErrorCause::Exited { .. })),
     }
 }
 
@@ -306,7 +307,7 @@ fn port_taken(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
 }
 
 fn disk_full(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let is_recognised = failure.error.contains("no space left on device");
+    let is_recognised = failure.task.and_then(Task::error_cause) == Some(&ErrorCause::DiskFull);
     is_recognised.then(|| node::disk_full(cx, failure.host).unwrap_or_else(|| failure.repaired()))
 }
 

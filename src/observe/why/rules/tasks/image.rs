@@ -9,6 +9,7 @@ use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, some_of};
 use crate::observe::why::rules::networking::{network, ports};
 use crate::shell::quote;
+use crate::swarm::api::ErrorCause;
 use crate::swarm::daemon::image::{canonical, familiar, repository, tag, without_digest};
 use crate::swarm::daemon::official;
 use crate::swarm::daemon::registry::{ConnectError, PullFailure, domain};
@@ -38,8 +39,7 @@ const PULL_RULES: &[fn(&Context<'_>, &Pull<'_>) -> Option<Finding>] = &[
 ];
 
 pub(super) fn pull(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let phrases = ["pull access denied", "failed to resolve reference", "No such image", "failed to copy"];
-    let task = failure.task.filter(|_| phrases.iter().any(|phrase| failure.error.contains(phrase)))?;
+    let task = failure.task.filter(|task| matches!(task.error_cause(), Some(ErrorCause::Pull(_))))?;
     let (service, host, reference, env) = (failure.service?, failure.host, &*task.spec.image, &cx.world.env);
     let credentials = env.registry.distribution.service_credentials.get(&service.id.text());
     let logged_in = credentials.is_some_and(|registry| registry == domain(reference));
