@@ -15,6 +15,7 @@ use super::routes;
 use super::stack::Service;
 use crate::engine::Duration;
 use crate::observe::release::{Progress, ReleaseState};
+use crate::swarm::scheduler::Filter;
 use std::collections::BTreeSet;
 
 /// The most unset variables that the advice for a failed deployment lists.
@@ -413,7 +414,7 @@ fn node_failure(drill: &Drill, experiment: &Experiment, service: &Service, resul
     let has_other_nodes = drill.cluster.hosts.iter().filter(|host| super::fix::is_eligible(host, service)).count() > 1;
     let has_no_node = result.pending || (service.is_global() && result.down && is_node_gone && !has_other_nodes);
     let lacks_room = (has_other_nodes || !is_node_gone)
-        && ["insufficient resources", "max replicas", "host-mode port"].iter().any(|it| result.problem.contains(it));
+        && [Filter::Resource, Filter::MaxReplicas, Filter::HostPort].into_iter().any(|it| result.is_rejected_by(it));
     let policy = service.restart_policy();
     let gives_up = !matches!(policy.condition.as_str(), "" | "any") || policy.max_attempts > Some(0);
     match result.recovery {
@@ -422,7 +423,9 @@ fn node_failure(drill: &Drill, experiment: &Experiment, service: &Service, resul
         // It rightly waits for its node.
         None if has_no_node && !lacks_room && (service.role.auxiliary || is_bound_to_node(drill, service)) => None,
         // The members of a cluster are kept apart on purpose.
-        None if has_no_node && service.keeps_state() && !result.down && result.problem.contains("max replicas") => None,
+        None if has_no_node && service.keeps_state() && !result.down && result.is_rejected_by(Filter::MaxReplicas) => {
+            None
+        }
         None if has_no_node => {
             let why = if result.pending { &result.problem } else { "no other node satisfies its constraints" };
             found(

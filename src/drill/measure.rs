@@ -14,6 +14,7 @@ use crate::swarm::api::ErrorCause;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::health::HealthStatus;
 use crate::swarm::object::{ContainerId, TaskState};
+use crate::swarm::scheduler::Filter;
 use crate::swarm::world::databases::Loss;
 use crate::swarm::world::{DaemonState, Host, World};
 use std::collections::BTreeMap;
@@ -91,6 +92,11 @@ pub(super) struct ServiceResult {
 }
 
 impl ServiceResult {
+    /// Whether this filter of the scheduler keeps its pending task off a node.
+    pub(crate) fn is_rejected_by(&self, filter: Filter) -> bool {
+        self.problem_cause.as_ref().is_some_and(|cause| cause.is_rejection_by(filter))
+    }
+
     /// Whether Swarm has stopped its update, or the update is stuck. One that has ended without its tasks does not
     /// converge instead.
     pub fn misses_release(&self) -> bool {

@@ -8,7 +8,7 @@
 //!
 //! Source: moby `api/types`, version 1.55 (engine 29.7.2); cli.md §3.4, §5, control-plane.md §1.
 
-mod cause;
+pub(crate) mod cause;
 mod cluster;
 mod container;
 mod container_spec;

@@ -375,7 +375,7 @@ impl Scheduler {
                 self.mirror.hold(&confirmed);
                 tx.put_task(confirmed, ChangeReason::Placed(decision));
             } else {
-                put_unplaceable(&task, &pipeline.explain().into(), tx);
+                put_unplaceable(&task, &pipeline.error(), tx);
             }
         }
     }
@@ -504,7 +504,6 @@ impl Scheduler {
             Shortage::Rejected(rejection) => (rejection.error.clone(), Some(rejection)),
             Shortage::Exhausted(rejections) => (no_suitable_node(rejections), None),
         };
-        let err = TaskError::from(err);
         for &key in unplaced {
             let Some(task) = tx.state().tasks.get(key).cloned() else { continue };
             put_unplaceable(&task, &err, tx);

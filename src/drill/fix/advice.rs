@@ -14,6 +14,7 @@ use crate::drill::findings::{Finding, migration};
 use crate::drill::measure::ServiceResult;
 use crate::drill::service::Service;
 use crate::swarm::api::{ErrorCause, Mount};
+use crate::swarm::scheduler::Filter;
 use serde_json::{Value, json};
 
 /// A service with one of these words in its name, image or command probably must not run twice.
@@ -409,11 +410,10 @@ impl Advisor<'_> {
 
     /// What to change so that a Pending task finds a node.
     fn placement(&self) -> Advice {
-        let problem = &self.result.problem;
-        if problem.contains("insufficient resources") {
+        if self.result.is_rejected_by(Filter::Resource) {
             let text = "add a node, or lower deploy.resources.reservations if the service needs less";
             Advice::without_fix("deploy.resources.reservations", text)
-        } else if problem.contains("max replicas") {
+        } else if self.result.is_rejected_by(Filter::MaxReplicas) {
             let more = self.service.placement().max_replicas + 1;
             // A limit on a service with local data keeps two servers off one data directory.
             let candidates = self.may_overlap().then(|| vec![(PER_NODE, json!(more))]).into_iter().collect();
@@ -422,7 +422,7 @@ impl Advisor<'_> {
                 candidates,
                 "add a node that satisfies its placement, or accept fewer running replicas",
             )
-        } else if problem.contains("host-mode port") {
+        } else if self.result.is_rejected_by(Filter::HostPort) {
             let text = "add a node, or publish the port with mode: ingress, which hides client addresses";
             Advice::without_fix("ports", text)
         } else if self.service.stateful {
@@ -508,7 +508,9 @@ impl Advisor<'_> {
             }
             Some(ErrorCause::Mount) => Advice::without_fix("volumes", "correct the mount"),
             Some(ErrorCause::Pull(_)) => check("image", "the image name and tag"),
-            Some(ErrorCause::DiskFull | ErrorCause::Other) => check("", "what its error names"),
+            Some(ErrorCause::Unschedulable(_) | ErrorCause::DiskFull | ErrorCause::Other) => {
+                check("", "what its error names")
+            }
         }
     }
 }

@@ -6,6 +6,8 @@ use std::sync::Arc;
 /// The cause of an error. It is set where the error arises, and is neither serialised nor hashed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) enum ErrorCause {
+    /// No node accepts the task. These are the filters that the message names.
+    Unschedulable(Arc<[Filter]>),
     Pull(Arc<PullFailure>),
     DiskFull,
     /// A mount is invalid, or cannot be made.
@@ -19,6 +21,32 @@ pub(crate) enum ErrorCause {
     /// A cause that has no variant yet.
     #[default]
     Other,
+}
+
+impl ErrorCause {
+    /// Whether this filter of the scheduler has rejected a node.
+    pub(crate) fn is_rejection_by(&self, filter: Filter) -> bool {
+        matches!(self, Self::Unschedulable(filters) if filters.contains(&filter))
+    }
+}
+
+/// A scheduler filter. Variants are in evaluation order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Filter {
+    /// The node is READY and ACTIVE.
+    Ready,
+    /// The node has enough free resources for the task's reservations.
+    Resource,
+    /// The node has the plugins for the task's networks, volumes and log driver.
+    Plugin,
+    /// The node satisfies the task's constraints.
+    Constraint,
+    /// The image is built for the node's platform.
+    Platform,
+    /// No other task holds a host-mode port of this one.
+    HostPort,
+    /// The service is below its maximum number of replicas on the node.
+    MaxReplicas,
 }
 
 /// Why a pull failed.

@@ -3,7 +3,7 @@
 use super::filter::{Filter, Pipeline, no_suitable_node};
 use super::mirror::Mirror;
 use super::size_index::{Coverage, Size, SizeIndex};
-use crate::swarm::object::{NodeKey, Resources};
+use crate::swarm::object::{NodeKey, Resources, TaskError};
 use crate::swarm::store::Key;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -69,7 +69,7 @@ pub(super) struct Class {
     /// The change in `counts` since the end of the last tick.
     changes: OfferCounts,
     /// The latest error message, which tasks share.
-    error: Option<(Tally, Arc<str>)>,
+    error: Option<(Tally, TaskError)>,
     pub(super) parked: SizeIndex,
     /// Whether a group has been rejected with this class in the current tick.
     is_used: bool,
@@ -110,8 +110,8 @@ impl Class {
         self.counts.tally(size)
     }
 
-    /// The error message for a tally, or `None` if a node passes.
-    pub(super) fn reject(&mut self, tally: Tally) -> Option<Arc<str>> {
+    /// The error for a tally, or `None` if a node passes.
+    pub(super) fn reject(&mut self, tally: Tally) -> Option<TaskError> {
         let [rejections @ .., 0] = tally else { return None };
         self.is_used = true;
         if self.error.as_ref().is_none_or(|(cached, _)| *cached != tally) {

@@ -8,28 +8,11 @@
 
 use super::class::{Offer, as_size};
 use super::node_info::{NodeInfo, host_ports};
-use crate::swarm::object::{Availability, NodeState, Resources, ServiceKey, Task};
+use crate::swarm::api::ErrorCause;
+pub use crate::swarm::api::cause::Filter;
+use crate::swarm::object::{Availability, NodeState, Resources, ServiceKey, Task, TaskError};
 use std::fmt::Write as _;
 use std::sync::Arc;
-
-/// A scheduler filter. Variants are in evaluation order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Filter {
-    /// The node is READY and ACTIVE.
-    Ready,
-    /// The node has enough free resources for the task's reservations.
-    Resource,
-    /// The node has the plugins for the task's networks, volumes and log driver.
-    Plugin,
-    /// The node satisfies the task's constraints.
-    Constraint,
-    /// The image is built for the node's platform.
-    Platform,
-    /// No other task holds a host-mode port of this one.
-    HostPort,
-    /// The service is below its maximum number of replicas on the node.
-    MaxReplicas,
-}
 
 impl Filter {
     /// All filters, in evaluation order.
@@ -189,9 +172,9 @@ impl Pipeline {
         self.rejections
     }
 
-    /// Lists the filters that rejected nodes, highest count first. Empty if none did.
-    pub(super) fn explain(&self) -> String {
-        explain(self.rejections)
+    /// The error of a task that is bound to its node. It lists the filters that rejected nodes, highest count first.
+    pub(super) fn error(&self) -> TaskError {
+        error_of(explain(self.rejections), self.rejections)
     }
 
     pub(super) fn service(&self) -> ServiceKey {
@@ -222,10 +205,17 @@ fn explain(rejections: [u32; 7]) -> String {
     text
 }
 
+/// An error whose cause names the filters that have rejected a node.
+fn error_of(text: String, rejections: [u32; 7]) -> TaskError {
+    let filters = Filter::ALL.into_iter().filter(|filter| rejections[*filter as usize] > 0);
+    TaskError::new(text, ErrorCause::Unschedulable(filters.collect()))
+}
+
 /// The error of an unassigned task, given the rejections per filter.
-pub(super) fn no_suitable_node(rejections: [u32; 7]) -> Arc<str> {
-    match explain(rejections) {
+pub(super) fn no_suitable_node(rejections: [u32; 7]) -> TaskError {
+    let text = match explain(rejections) {
         explanation if explanation.is_empty() => "no suitable node".into(),
-        explanation => format!("no suitable node ({explanation})").into(),
-    }
+        explanation => format!("no suitable node ({explanation})"),
+    };
+    error_of(text, rejections)
 }

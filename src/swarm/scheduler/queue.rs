@@ -13,7 +13,7 @@ use super::natural::natural_cmp;
 use super::order::QueueRank;
 use super::size_index::{Coverage, Entry, Size};
 use super::ties::{GROUP, Ties};
-use crate::swarm::object::{ServiceKey, Task, TaskKey};
+use crate::swarm::object::{ServiceKey, Task, TaskError, TaskKey};
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::RangeInclusive;
@@ -72,7 +72,7 @@ pub(super) struct Rejection {
     class: ClassId,
     size: Size,
     tally: Tally,
-    pub(super) error: Arc<str>,
+    pub(super) error: TaskError,
 }
 
 /// The classes of the tasks that fit nowhere, with their parked groups.

@@ -11,7 +11,7 @@ use crate::engine::{Duration, EventId, Time};
 use crate::net::HostId;
 use crate::observe::why::base::history::History;
 use crate::swarm::object::{Id, Mode, NodeState, TaskKey, TaskState, UpdateState};
-use crate::swarm::scheduler::Filter;
+use crate::swarm::scheduler::{Filter};
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::TraceEvent;
@@ -407,24 +407,24 @@ impl History<'_> {
             return None;
         };
         let TraceEvent::Task { err: Some(err), .. } = self.event_at(last) else { return None };
-        // If a record could have unblocked the task, returns the matching phrase of the scheduler's error.
+        // If a record could have unblocked the task, returns the filter that it satisfied.
         let unblocks = |event: &TraceEvent| match event {
             TraceEvent::Node { name, state, availability, .. } if name == chosen => {
                 let available = *state == NodeState::Ready && matches!(availability, None | Some("active"));
-                available.then_some("available")
+                available.then_some(Filter::Ready)
             }
-            TraceEvent::NodeWanted { name, .. } if name == chosen => Some("constraints"),
+            TraceEvent::NodeWanted { name, .. } if name == chosen => Some(Filter::Constraint),
             TraceEvent::Task { task, node: Some(node), service, from: Some((before, _)), state, .. }
                 if node == chosen && task != key && state.is_terminal() && !before.is_terminal() =>
             {
                 // Only a task of the same service frees a slot under its replica limit.
-                let limit = err.contains("max replicas") && service == task_service;
+                let limit = err.cause().is_rejection_by(Filter::MaxReplicas) && service == task_service;
                 Some(if limit {
-                    "max replicas"
-                } else if err.contains("host-mode port") {
-                    "host-mode port"
+                    Filter::MaxReplicas
+                } else if err.cause().is_rejection_by(Filter::HostPort) {
+                    Filter::HostPort
                 } else {
-                    "resources"
+                    Filter::Resource
                 })
             }
             _ => None,
@@ -440,11 +440,11 @@ impl History<'_> {
                     .find(|index| !matches!(self.event_at(*index), TraceEvent::Task { task, .. } if task == key))
             })
         });
-        let newest = |fits: &dyn Fn(&'static str) -> bool| {
+        let newest = |fits: &dyn Fn(Filter) -> bool| {
             (first..at).rev().find(|index| unblocks(self.event_at(*index)).is_some_and(fits))
         };
         // If there were no nodes at all, the error names no filter.
-        exact.or_else(|| newest(&|word| err.contains(word))).or_else(|| newest(&|_| true))
+        exact.or_else(|| newest(&|filter| err.cause().is_rejection_by(filter))).or_else(|| newest(&|_| true))
     }
 
     fn cause_of_service(&self, at: usize) -> Option<usize> {

@@ -20,6 +20,7 @@ use crate::swarm::daemon::image::{canonical, familiar, without_digest};
 use crate::swarm::daemon::registry::{ConnectError, PullFailure, domain};
 use crate::swarm::object::{self as swarm, Availability, NodeState, RestartCondition, TaskKey, TaskState};
 use crate::swarm::orchestrator::DelayedStartStatus;
+use crate::swarm::scheduler::Filter;
 use crate::swarm::store::State;
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{FaultTarget, World};
@@ -162,7 +163,7 @@ pub(in crate::observe::why) fn start_first_deadlock_note(world: &World, task: &T
     let state = &manager.state;
     let stored = stored_task(state, task)?;
     let service = state.services.get(stored.service)?;
-    let error = stored.status.err.as_deref()?;
+    let cause = stored.error_cause()?;
     let mut older = state.tasks_of_service(service.key).filter(|other| {
         let wanted = other.status.state == TaskState::Running && other.desired <= TaskState::Running;
         wanted && other.slot == stored.slot && other.key < stored.key
@@ -179,9 +180,9 @@ pub(in crate::observe::why) fn start_first_deadlock_note(world: &World, task: &T
         }
         let fits = stored.spec.reserved.nano_cpus <= cpus && stored.spec.reserved.memory_bytes <= memory;
         let publishes = other.spec.ports.iter().any(|port| !port.ingress && stored.spec.ports.contains(port));
-        let conflicts = (error.contains("insufficient resources") && other.spec.reserved != Default::default())
-            || (error.contains("host-mode port") && publishes)
-            || (error.contains("max replicas") && other.spec.max_replicas > 0);
+        let conflicts = (cause.is_rejection_by(Filter::Resource) && other.spec.reserved != Default::default())
+            || (cause.is_rejection_by(Filter::HostPort) && publishes)
+            || (cause.is_rejection_by(Filter::MaxReplicas) && other.spec.max_replicas > 0);
         conflicts && fits && stored.spec.constraints.iter().all(|constraint| constraint.matches(node))
     };
     let rollout = Release::of(state, service).rollout();

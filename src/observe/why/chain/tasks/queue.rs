@@ -5,7 +5,8 @@ use crate::i18n::{Text, t};
 use crate::observe::why::base::history::History;
 use crate::observe::{WorldView, queue};
 use crate::swarm::api::{Resources, TaskSpec};
-use crate::swarm::object::{Task, TaskState};
+use crate::swarm::object::{Task, TaskError, TaskState};
+use crate::swarm::scheduler::Filter;
 use crate::swarm::store::State;
 use crate::swarm::world::record::TraceEvent;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +20,7 @@ pub(in crate::observe::why) fn queue_notes(history: &History<'_>, task: &Task) -
     let Some((_, manager)) = WorldView(world).leader() else { return Vec::new() };
     let mut notes = Vec::from_iter(overtaken_note(history, &manager.state, task));
     let blocker = queue::blocker(world, task);
-    if blocker.is_none() && !task.status.err.as_deref().is_some_and(lacks_resources) {
+    if blocker.is_none() && !task.status.err.as_ref().is_some_and(lacks_resources) {
         return notes;
     }
     let waiting = queue::waiting(world);
@@ -47,8 +48,8 @@ pub(in crate::observe::why) fn queue_notes(history: &History<'_>, task: &Task) -
     notes
 }
 
-fn lacks_resources(error: &str) -> bool {
-    error.contains("insufficient resources")
+fn lacks_resources(error: &TaskError) -> bool {
+    error.cause().is_rejection_by(Filter::Resource)
 }
 
 fn overtaken_note(history: &History<'_>, store: &State, task: &Task) -> Option<Text> {
@@ -92,7 +93,7 @@ fn overtakers<'h>(history: &'h History<'_>, store: &State, own: &Task) -> Option
     for record in &history.records[start..] {
         let TraceEvent::Task { task, service, node, state, err, by_node: false, .. } = &record.what else { continue };
         if *task == own.key {
-            has_waited |= err.as_deref().is_some_and(lacks_resources);
+            has_waited |= err.as_ref().is_some_and(lacks_resources);
             if node.is_some() || *state > TaskState::Pending {
                 overtakers.retain(|(_, at)| *at < record.at);
                 break;

@@ -7,7 +7,7 @@ use crate::observe::why::base::history::History;
 use crate::swarm::api;
 use crate::swarm::api::ErrorCause;
 use crate::swarm::object::{TaskError, TaskState, UpdateState};
-use crate::swarm::scheduler::Filter;
+use crate::swarm::scheduler::{Filter};
 use crate::swarm::world::record::TraceEvent;
 
 /// A group of settings in a service spec.
@@ -33,14 +33,14 @@ enum SpecSetting {
 
 impl SpecSetting {
     /// The settings named in a pending task's scheduler error.
-    fn from_scheduler_error(reasons: &str) -> impl Iterator<Item = SpecSetting> {
-        let patterns = [
-            ("insufficient resources", SpecSetting::Reservation),
-            ("scheduling constraints", SpecSetting::Constraint),
-            ("host-mode port", SpecSetting::Port),
-            ("max replicas", SpecSetting::MaxReplicas),
+    fn from_scheduler_error(error: &TaskError) -> impl Iterator<Item = SpecSetting> {
+        let settings = [
+            (Filter::Resource, SpecSetting::Reservation),
+            (Filter::Constraint, SpecSetting::Constraint),
+            (Filter::HostPort, SpecSetting::Port),
+            (Filter::MaxReplicas, SpecSetting::MaxReplicas),
         ];
-        patterns.into_iter().filter(|(pattern, _)| reasons.contains(pattern)).map(|(_, setting)| setting)
+        settings.into_iter().filter(|(filter, _)| error.cause().is_rejection_by(*filter)).map(|(_, setting)| setting)
     }
 
     /// The setting behind an error in creating or starting a container, or `None` if the spec is not at fault.

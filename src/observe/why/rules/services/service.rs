@@ -15,6 +15,7 @@ use crate::observe::why::rules::requests::{overload, request};
 use crate::observe::why::rules::tasks::{deadlock, exit, failure, placement, running};
 use crate::observe::words::docker_name_of;
 use crate::swarm::object::{Mode, NodeKey, Service, Task, TaskState};
+use crate::swarm::scheduler::Filter;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -214,7 +215,7 @@ fn diagnose_slot(cx: &Context<'_>, service: &Service, slot: &[&Task]) -> Option<
 
 /// Whether a task only waits for the host-mode port of the one that it replaces, which is stopping.
 fn awaits_port_of(cx: &Context<'_>, task: &Task, old: &Task) -> bool {
-    task.status.err.as_deref().is_some_and(|error| error.contains("host-mode port"))
+    task.error_cause().is_some_and(|cause| cause.is_rejection_by(Filter::HostPort))
         && old.desired == TaskState::Shutdown
         && old.status.state == TaskState::Running
         && cx.host_of(old).is_some_and(|host| node::out_of_contact(cx, host).is_none())

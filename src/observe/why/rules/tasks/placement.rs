@@ -117,10 +117,10 @@ fn blocked(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
 
 fn start_first_deadlock(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
     pending::start_first_deadlock_note(cx.world, &WorldView(cx.world).task(pending.task, cx.state?))?;
-    let error = pending.task.status.err.as_deref()?;
+    let cause = pending.task.error_cause()?;
     let held = match () {
-        () if error.contains("host-mode port") => t!(cause_held_port),
-        () if error.contains("max replicas") => t!(cause_held_slot),
+        () if cause.is_rejection_by(Filter::HostPort) => t!(cause_held_port),
+        () if cause.is_rejection_by(Filter::MaxReplicas) => t!(cause_held_slot),
         () => t!(cause_held_resources),
     };
     let rollout = cx.rollout(pending.service)?;
