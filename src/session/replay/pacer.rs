@@ -8,7 +8,7 @@ use super::versions::Versions;
 use crate::engine::{Duration, Time};
 use crate::session::recording::directive::{Directive, Handover, Marker};
 use crate::session::{Entry, Input, Recording, Session, Stop};
-use crate::swarm::rules::Rules;
+use crate::swarm::rules::{Model, Rules};
 use crate::swarm::world::World;
 use std::sync::Arc;
 
@@ -150,7 +150,7 @@ impl Session {
             if self.replays_earlier_faults || self.replays_earlier_links || rules == Rules::CURRENT {
                 self.replays_earlier_faults = true;
                 self.replays_earlier_links = true;
-                self.world.set_rules(Rules { links_follow_tcp: rules.links_follow_tcp, ..Rules::MODEL_1_10 });
+                self.world.set_rules(Rules { links_follow_tcp: rules.links_follow_tcp, ..Rules::of(Model::V1_10) });
             }
         } else if self.replays_earlier_faults && !self.replays_earlier_links {
             self.replays_earlier_faults = false;
@@ -158,15 +158,12 @@ impl Session {
                 self.world.set_rules(Rules::CURRENT);
             }
         }
-        for (marker, earlier) in [
-            (Marker::EarlierPulls, Rules::before_model_1_12 as fn(Rules) -> Rules),
-            (Marker::EarlierStatuses, Rules::before_model_1_13),
-        ] {
+        for (marker, model) in [(Marker::EarlierPulls, Model::V1_12), (Marker::EarlierStatuses, Model::V1_13)] {
             let rules = self.world.env.rules;
             if marker.is_in(text) && (self.replays_earlier_links || rules == Rules::CURRENT) {
                 self.replays_earlier_faults = true;
                 self.replays_earlier_links = true;
-                self.world.set_rules(earlier(rules));
+                self.world.set_rules(rules.without(model));
             }
         }
     }

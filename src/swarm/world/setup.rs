@@ -15,7 +15,7 @@ use crate::swarm::controlapi::{Setup, new_cluster, new_node};
 use crate::swarm::daemon::image::{Catalogue, Hosts};
 use crate::swarm::manager::{Input, RaftDisk, member_context};
 use crate::swarm::object::{Availability, Generic, Labels, NodeDescription, NodeKey, Plugin, Role};
-use crate::swarm::rules::Rules;
+use crate::swarm::rules::{Model, Rules};
 use crate::swarm::settings::Settings;
 use crate::swarm::store::{Lineage, LineageId};
 use std::net::Ipv4Addr;
@@ -264,7 +264,7 @@ impl World {
         world.hosts = hosts;
         if world.env.net.depends_on_model() {
             // The swarm counts as established, and stored labs begin with it, so a bad network must not jam its formation.
-            world.set_rules(Rules { links_follow_tcp: false, ..Rules::MODEL_1_10 });
+            world.set_rules(Rules { links_follow_tcp: false, ..Rules::of(Model::V1_10) });
         }
         world.start();
         world

@@ -11,7 +11,7 @@ use crate::engine::{Duration, EventId, Time};
 use crate::net::HostId;
 use crate::observe::why::base::history::History;
 use crate::swarm::object::{Id, Mode, NodeState, TaskKey, TaskState, UpdateState};
-use crate::swarm::scheduler::{Filter};
+use crate::swarm::scheduler::Filter;
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::TraceEvent;

@@ -7,7 +7,7 @@ use crate::observe::why::base::history::History;
 use crate::swarm::api;
 use crate::swarm::api::ErrorCause;
 use crate::swarm::object::{TaskError, TaskState, UpdateState};
-use crate::swarm::scheduler::{Filter};
+use crate::swarm::scheduler::Filter;
 use crate::swarm::world::record::TraceEvent;
 
 /// A group of settings in a service spec.
