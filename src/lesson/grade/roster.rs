@@ -1,5 +1,6 @@
 //! The class list: one student per line, or the CSV file that a learning management system (LMS) exports.
 
+use super::export::GRADE_HEADERS;
 use super::table::{Document, Row};
 use crate::i18n::{Text, t};
 use crate::scenario::workload::totals::is_label_of_total;
@@ -41,6 +42,8 @@ const MIN_WORKSHEET_COLUMNS: usize = 6;
 const POINTS_POSSIBLE: &str = "pointspossible";
 /// Rows of a Canvas gradebook that are not students.
 const NOT_STUDENTS: [&str; 2] = [POINTS_POSSIBLE, "studenttest"];
+
+const DELIMITERS: [u8; 4] = *b",;\t|";
 
 const NOT_TEXT: &str = "is not text; save it as CSV UTF-8";
 
@@ -119,9 +122,10 @@ fn starts_with(row: &Row, prefix: &str) -> bool {
 impl Roster {
     /// Reads a roster. `id_header` names a column of ids that takes precedence. The error is worded to follow the file name.
     pub(crate) fn parse(bytes: &[u8], id_header: Option<&str>) -> Result<Self, String> {
-        let document = Document::decode(bytes).ok_or(NOT_TEXT)?;
-        let tables = b",;\t|".map(|delimiter| document.rows(delimiter));
         let wanted = id_header.map(squeezed);
+        let readings = Document::readings(bytes).into_iter().rev();
+        let document = readings.max_by_key(|it| known_headers(it, wanted.as_deref())).ok_or(NOT_TEXT)?;
+        let tables = DELIMITERS.map(|delimiter| document.rows(delimiter));
         let is_known = |cell: &&String| is_header(cell) || wanted == Some(squeezed(cell));
         // The header is the row with the most known columns. It also shows which delimiter the file uses.
         let candidates = tables.iter().flat_map(|rows| (0..rows.len()).map(move |at| &rows[at..]));
@@ -175,7 +179,7 @@ impl Roster {
             return rows.iter().any(|row| split_participant(row.cell(column)).is_some()).then_some(column);
         }
         // Moodle would have used the same language for the participant.
-        if self.column(&super::export::GRADE_HEADERS).is_some() {
+        if self.column(&GRADE_HEADERS).is_some() {
             return None;
         }
         let mut cells = rows.iter().map(|row| split_participant(row.cell(0))).collect::<Option<Vec<_>>>()?;
@@ -323,6 +327,16 @@ impl Student {
     pub(super) fn may_be_namesakes(&self) -> bool {
         self.rows.len() > 1 && self.ids.len() == 1
     }
+}
+
+/// The most headers that one row of a document has. `wanted` is the [`squeezed`] value of `--id-column`.
+fn known_headers(document: &Document, wanted: Option<&str>) -> usize {
+    let rows = DELIMITERS.into_iter().flat_map(|delimiter| document.rows(delimiter));
+    let counts = rows.map(|row| {
+        let cells = row.cells.iter().map(|cell| squeezed(cell));
+        cells.filter(|cell| is_header(cell) || GRADE_HEADERS.contains(&cell.as_str()) || wanted == Some(cell)).count()
+    });
+    counts.max().unwrap_or(0)
 }
 
 fn is_header(cell: &str) -> bool {
