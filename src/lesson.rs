@@ -58,7 +58,7 @@ pub use presenter::{IDLE_ADVANCE, InputResult, LessonPresenter, letter};
 pub(crate) use presenter::{OpenTrial, PANEL_WIDTH, Panel, TrialInput, is_hidden_output};
 pub use replay::{Claim, Follower};
 pub use restore::{Restored, revision};
-pub(crate) use student::Owner;
+pub(crate) use student::{Owner, file_stem};
 pub use text::{LessonText, OptionText, PredictionText, StepText};
 
 /// The files of a course, by relative path such as `06-node-failure/en.toml`.

@@ -68,6 +68,12 @@ pub(super) fn owner(recording: &Recording, lesson: &str, file_stem: &str) -> Opt
     stored_id(&recording.inputs).into_iter().chain(named).find(|id| personal_seed(id, lesson) == recording.start.seed.0)
 }
 
+/// The name of a file to hand in, without its extension. An empty `student` is left out.
+pub(crate) fn file_stem(student: &str, lesson: &str) -> String {
+    let name = if student.is_empty() { lesson.to_owned() } else { format!("{student}-{lesson}") };
+    name.replace(|letter: char| !letter.is_alphanumeric() && !"-_.".contains(letter), "_")
+}
+
 /// Whether a file name such as `S1_lab9` contains the id.
 pub(super) fn is_named_after(file_stem: &str, student: &str) -> bool {
     name_parts(&file_stem.to_lowercase()).contains(&student.trim().to_lowercase().as_str())

@@ -4,7 +4,7 @@ use super::history::{continues, is_same_exercise};
 use super::{Autosave, Entry, FORMAT, Group, Store, Summary, nothing_saved};
 use crate::i18n::{Text, t};
 use crate::lesson::grade::Score;
-use crate::lesson::{LessonPresenter, Owner};
+use crate::lesson::{LessonPresenter, Owner, file_stem};
 use crate::session::{Recording, Session};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -33,8 +33,7 @@ impl HandIn {
 
 /// The name under which `swarmlab grade` finds the student. An empty `student` is left out.
 fn file_name(student: &str, lesson: &str) -> String {
-    let name = if student.is_empty() { format!("{lesson}.rec") } else { format!("{student}-{lesson}.rec") };
-    name.replace(|letter: char| !letter.is_alphanumeric() && !"-_.".contains(letter), "_")
+    format!("{}.rec", file_stem(student, lesson))
 }
 
 /// The suggested name for an attempt's file. That of a student's practice does not count as theirs.

@@ -45,6 +45,8 @@ pub struct Attempt {
     pub(super) submitter: Option<String>,
     /// Whether the submitter is known to be the owner.
     pub(super) is_own: bool,
+    /// Whether it was recorded with an id on the roster, even if someone else has handed it in.
+    pub(super) has_listed_id: bool,
     /// It stands for a student on the roster who has no recording.
     pub(super) is_missing: bool,
     /// Tells apart runs with one fingerprint, such as two that deploy different images. No report holds it.
@@ -75,6 +77,7 @@ impl From<Grade> for Attempt {
             path: String::new(),
             submitter: None,
             is_own: false,
+            has_listed_id: false,
             is_missing: false,
             request_digest: None,
             activity: Vec::new(),
@@ -105,7 +108,7 @@ impl Attempt {
     pub(super) fn refuse(&mut self, reason: String) {
         let grade = Grade::ungraded(&self.grade.student, &self.grade.lesson, Outcome::Refused(reason));
         let (file, path, submitter) = (self.file.clone(), self.path.clone(), self.submitter.clone());
-        *self = Self { file, path, submitter, ..grade.into() };
+        *self = Self { file, path, submitter, has_listed_id: self.has_listed_id, ..grade.into() };
     }
 
     /// The label of its state in tables.
@@ -250,10 +253,12 @@ impl<'a> Grader<'a> {
         }
         grade.fingerprint = Some(restored.session.fingerprint());
         grade.student = file.to_owned();
-        let author = owner.clone().filter(|owner| student::is_named_after(file, owner));
+        let is_download =
+            owner.as_ref().is_some_and(|owner| file.starts_with(&student::file_stem(owner, &grade.lesson)));
+        let author = owner.clone().filter(|owner| is_download || student::is_named_after(file, owner));
         if let Some(owner) = owner.clone() {
             restored.remarks.extend(author.is_none().then(|| t!(grade_recorded_by, student = owner)));
-            if self.personal {
+            if self.personal || is_download {
                 grade.student = owner;
             }
         }

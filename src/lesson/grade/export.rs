@@ -166,10 +166,13 @@ impl<'a> GradeColumn<'a> {
         if measure == Measure::Unaided {
             notes.push(t!(grade_export_unaided));
         }
+        let needs_id = uses_ids(attempts, lesson);
+        let (unverified, counted): (Vec<Attempt>, Vec<Attempt>) =
+            attempts.iter().cloned().partition(|it| needs_id && is_graded_without_id(it, lesson));
         let mut gradebook = match measure {
-            Measure::Points => Gradebook::of(attempts),
+            Measure::Points => Gradebook::of(&counted),
             Measure::Unaided => {
-                Gradebook::ranked_by(attempts, |it| it.score().map(|score| (score.unaided_share(), score)))
+                Gradebook::ranked_by(&counted, |it| it.score().map(|score| (score.unaided_share(), score)))
             }
         };
         let mut maxima = BTreeSet::new();
@@ -178,10 +181,16 @@ impl<'a> GradeColumn<'a> {
             let student = listed.id.as_str();
             let results = gradebook.0.remove(student).unwrap_or_default();
             let submissions = Submission::of_student(attempts, student);
+            let own_unverified: Vec<&Attempt> = unverified.iter().filter(|it| it.student() == student).collect();
+            for Attempt { path, grade, .. } in &own_unverified {
+                notes.push(t!(grade_export_without_id, student, path, points = grade.points, most = grade.most));
+            }
             let best = results.0.get(lesson).map(|cell| cell.attempt);
             let Some(best @ Attempt { grade, .. }) = best.filter(|best| Submission::of(best) == Submission::Graded)
             else {
-                notes.push(t!(grade_export_none, student, reason = why_ungraded(attempts, student)));
+                if own_unverified.is_empty() {
+                    notes.push(t!(grade_export_none, student, reason = why_ungraded(attempts, student)));
+                }
                 continue;
             };
             if listed.may_be_namesakes() {
@@ -194,7 +203,7 @@ impl<'a> GradeColumn<'a> {
             };
             maxima.insert(most);
             // The file with the most unaided challenges may be open although another has passed.
-            let mut own = attempts.iter().filter(|it| it.student() == student && it.grade.lesson == lesson);
+            let mut own = counted.iter().filter(|it| it.student() == student && it.grade.lesson == lesson);
             if !own.any(|it| it.grade.outcome == Outcome::Passed) {
                 let open = t!(grade_export_open, student, points = grade.points, most = grade.most);
                 let reasons = best.trials.iter().filter_map(StepTrials::reason);
@@ -220,9 +229,9 @@ impl<'a> GradeColumn<'a> {
                 }
             }
         }
-        notes.extend(
-            gradebook.0.keys().map(|student| t!(grade_export_none, student, reason = t!(grade_export_unlisted))),
-        );
+        let mut unlisted: BTreeSet<&str> = attempts.iter().map(Attempt::student).collect();
+        unlisted.retain(|student| self.roster.students.iter().all(|listed| listed.id != *student));
+        notes.extend(unlisted.iter().map(|student| t!(grade_export_none, student, reason = t!(grade_export_unlisted))));
         if self.maximum.is_none() && maxima.len() > 1 {
             notes.push(t!(grade_export_mixed_maxima, maxima = Text::join(maxima.iter().map(u32::to_string), ", ")));
         }
@@ -233,6 +242,17 @@ impl<'a> GradeColumn<'a> {
     fn is_locked(&self, row: &Row) -> bool {
         self.roster.column(&EDITABLE_HEADERS).is_some_and(|column| NO.contains(&squeezed(row.cell(column)).as_str()))
     }
+}
+
+/// Whether most files of a lesson were recorded with ids on the roster. Any other may then be a copy of anyone's work.
+fn uses_ids(attempts: &[Attempt], lesson: &str) -> bool {
+    let files = attempts.iter().filter(|it| it.grade.lesson == lesson && it.duplicate_of.is_none());
+    let (with_id, without_id): (Vec<&Attempt>, Vec<&Attempt>) = files.partition(|it| it.has_listed_id);
+    with_id.len() > without_id.len()
+}
+
+fn is_graded_without_id(attempt: &Attempt, lesson: &str) -> bool {
+    attempt.grade.lesson == lesson && !attempt.has_listed_id && Submission::of(attempt) == Submission::Graded
 }
 
 /// The name of the assignment, if this header is that of a column of grades.

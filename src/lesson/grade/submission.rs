@@ -180,6 +180,7 @@ impl Class<'_> {
         let submitter = listed.map(|student| student.id.clone()).or(uploader);
         attempt.submitter = submitter.or_else(|| origin.folder_of_student(&attempt));
         attempt.path.clone_from(&origin.path);
+        attempt.has_listed_id = self.roster.zip(owner.as_ref()).is_some_and(|(it, id)| it.find_owner(id).is_some());
         attempt.is_own = match (listed.zip(listed_owner), attempt.submitter.as_ref().zip(owner.as_ref())) {
             (Some((listed, owner)), _) => listed.id == owner.id,
             (None, names) => names.is_some_and(|(submitter, owner)| is_named_after(submitter, owner)),
@@ -244,7 +245,7 @@ fn unify_spellings(attempts: &mut [Attempt]) {
 }
 
 impl Attempt {
-    /// Warns if the attempt counts for a student on the roster although its id is not exactly one of theirs. A missing id
+    /// Warns if a student on the roster has handed in the attempt with an id that is not exactly one of theirs. A missing id
     /// matters only in a class that `uses_ids`.
     pub(crate) fn id_warning(&self, roster: &Roster, uses_ids: bool) -> Option<Text> {
         let student = &roster.find(self.student())?.id;
