@@ -1,6 +1,11 @@
 ## Opening an attempt or a lab
 
 store_resumes_student = Resuming the attempt of { $student }.
+store_id_from_file = You work as { $student }, because { $file } has that id.
+store_needs_id = This attempt belongs to { $student }. If that is you, add `--student` and your id, and take the number from `--list`.
+store_work_with_ids = Work that was saved with a student id is kept, and opens only with that id.
+store_other_ids = Work is also saved under other ids ({ $ids }), and opens only with its id.
+store_new_id = No work is saved here under the id { $student } yet. If you expected some, check the spelling: work under other ids ({ $ids }) is kept.
 store_recorded_in = This attempt is recorded in { $file }.
 store_resumes_finished = This attempt is already finished. To start a new one, add `--anew`.
 store_completed_before = You have finished this before, and that attempt is kept. The start menu and `--list` show it.
@@ -79,7 +84,7 @@ store_passed_over_without_id = { $entry } has a better result ({ $result }), but
 store_list_usage =
     To open one, run `{ $command } --attempt N`.
     To get a file to hand in, run `{ $command } --attempt N --export FILE`.
-store_no_attempts = There are no such saved attempts. An attempt has a student id only if it was started with `--student`.
+store_no_attempts = There are no such saved attempts. An attempt has a student id only if it was started with one.
 store_several_students = Several students have attempts here. Add `--student ID`, or choose one with `--list` and `--attempt N`.
 store_exported = Exported { $lesson } ({ $attempt }) to { $file }
 
@@ -87,6 +92,12 @@ store_exported = Exported { $lesson } ({ $attempt }) to { $file }
 
 menu_course_start = Start the course: lesson { $number }, { $title }
 menu_course_continue = Continue the course: lesson { $number }, { $title }
+menu_student_enter = Continue the course with your student id
+menu_student_is = Student: { $student }
+menu_student_change = choose to change the id
+menu_student_new = no saved work under this id; choose to change it
+menu_student_work = Work of { $student }
+menu_student_work_about = opens once you type that id
 menu_group_attempts = Saved attempts
 menu_group_labs = Saved labs
 menu_saved_lab = Lab

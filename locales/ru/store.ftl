@@ -1,6 +1,11 @@
 ## Opening an attempt or a lab
 
 store_resumes_student = Продолжается попытка студента { $student }.
+store_id_from_file = Вы работаете как { $student }, потому что в { $file } указан этот идентификатор.
+store_needs_id = Эта попытка принадлежит студенту { $student }. Если это вы, добавьте `--student` со своим идентификатором и возьмите номер из `--list`.
+store_work_with_ids = Работы, сохранённые с идентификатором студента, на месте и открываются только с ним.
+store_other_ids = Есть работы и с другими идентификаторами ({ $ids }). Каждая открывается только со своим.
+store_new_id = Работ с идентификатором { $student } здесь пока нет. Если они должны быть, проверьте написание: работы с другими идентификаторами ({ $ids }) на месте.
 store_recorded_in = Эта попытка записывается в { $file }.
 store_resumes_finished = Эта попытка уже завершена. Чтобы начать новую, добавьте `--anew`.
 store_completed_before = Вы уже завершали эту работу, и та попытка сохранена. Она есть в начальном меню и в выводе `--list`.
@@ -79,7 +84,7 @@ store_passed_over_without_id = В { $entry } результат лучше ({ $r
 store_list_usage =
     Чтобы открыть попытку, выполните `{ $command } --attempt N`.
     Чтобы получить файл для сдачи, выполните `{ $command } --attempt N --export FILE`.
-store_no_attempts = Таких сохранённых попыток нет. Идентификатор студента есть только у попытки, начатой с `--student`.
+store_no_attempts = Таких сохранённых попыток нет. Идентификатор студента есть только у попытки, начатой с ним.
 store_several_students = Здесь есть попытки нескольких студентов. Добавьте `--student ID` или выберите попытку с помощью `--list` и `--attempt N`.
 store_exported = Попытка { $lesson } ({ $attempt }) записана в { $file }
 
@@ -87,6 +92,12 @@ store_exported = Попытка { $lesson } ({ $attempt }) записана в {
 
 menu_course_start = Начать курс: урок { $number }, { $title }
 menu_course_continue = Продолжить курс: урок { $number }, { $title }
+menu_student_enter = Продолжить курс со своим идентификатором
+menu_student_is = Студент: { $student }
+menu_student_change = выберите, чтобы сменить
+menu_student_new = сохранённых работ нет; выберите, чтобы сменить
+menu_student_work = Работы студента { $student }
+menu_student_work_about = откроются после ввода идентификатора
 menu_group_attempts = Сохранённые попытки
 menu_group_labs = Сохранённые сеансы
 menu_saved_lab = Сеанс

@@ -55,9 +55,11 @@ pub fn learn(args: &LearnArgs) -> u8 {
         (None, false) => {
             let locale = locale(args.lang);
             if args.student.is_none() && args.seed.is_none() {
-                args.student = student::confirm(None, args.record.as_deref(), locale);
+                args.student = student::identify(args.record.as_deref(), locale);
             }
-            select::choose(args.student.as_deref(), locale).and_then(|chosen| {
+            // A seed starts an attempt without an id.
+            let student = if args.seed.is_some() { Some("") } else { args.student.as_deref() };
+            select::choose(student, locale).and_then(|chosen| {
                 args.lesson = chosen;
                 run_course(args, None)
             })
@@ -65,11 +67,16 @@ pub fn learn(args: &LearnArgs) -> u8 {
     })
 }
 
-/// Opens a saved attempt at a lesson or an incident.
+/// Opens a saved attempt at a lesson or an incident. Its owner must have been identified.
 pub fn reopen(entry: &Entry) -> u8 {
+    let args = LearnArgs {
+        lesson: entry.summary.lesson.clone(),
+        student: Some(entry.owner().id().to_owned()),
+        ..LearnArgs::default()
+    };
     report(match entry.recording().as_ref().and_then(Request::of) {
         Some(_) => incident::reopen(entry),
-        None => run_course(LearnArgs { lesson: entry.summary.lesson.clone(), ..LearnArgs::default() }, Some(entry)),
+        None => run_course(args, Some(entry)),
     })
 }
 
@@ -84,6 +91,9 @@ fn report(result: Result<u8, String>) -> u8 {
 fn serve_saved(mut args: LearnArgs) -> Result<u8, String> {
     let (store, locale) = (saving::store(None), locale(args.lang));
     let lesson = args.lesson.as_ref().map(|name| Selected::find(name, locale)).transpose()?;
+    if args.student.is_none() && args.seed.is_none() {
+        args.student = student::identify_for_listing(locale);
+    }
     let accepts = |id: &str, request: Option<Request>| match &lesson {
         Some(selected) => selected.lesson.id == id,
         None => request.is_none(),
@@ -91,9 +101,13 @@ fn serve_saved(mut args: LearnArgs) -> Result<u8, String> {
     let attempts = Selection::attempts(&store, args.seed, args.student.as_deref(), accepts);
     let name = args.lesson.as_ref().map(|name| format!(" {}", shell_word(name))).unwrap_or_default();
     let whose = options([("student", args.student.clone()), ("seed", args.seed.map(|seed| seed.to_string()))]);
-    let selection = Selection { store, attempts, command: format!("swarmlab learn{name}{whose}"), locale };
+    let command = format!("swarmlab learn{name}{whose}");
+    let selection = Selection { store, attempts, student: args.student.clone(), command, locale };
     let Some(entry) = selection.serve(&args.saved)? else { return Ok(0) };
     args.lesson.clone_from(&entry.summary.lesson);
+    if args.student.is_none() && args.seed.is_none() {
+        args.student = Some(student::owner_of_listed(entry, locale)?);
+    }
     run_course(args, Some(entry))
 }
 
@@ -120,7 +134,7 @@ fn run_lesson(
     let (store, locale, record) = (saving::store(None), locale(args.lang), args.record.clone());
     let file = record.as_deref();
     if args.student.is_none() && args.seed.is_none() {
-        args.student = student::identify(entry, file, locale);
+        args.student = student::identify_for_lesson(file, locale);
     }
     let student = args.student.clone();
     student.iter().for_each(|id| student::remember(id));
@@ -185,7 +199,7 @@ fn run_lesson(
 /// The options that reopen this attempt, each with a leading space.
 fn resume_options(args: &LearnArgs, record: Option<String>) -> String {
     let options = options([
-        ("student", args.student.clone().filter(|id| !id.is_empty())),
+        ("student", args.student.clone()),
         ("seed", args.seed.map(|seed| seed.to_string())),
         ("record", record),
         ("lang", args.lang.map(|language| language.code().to_owned())),

@@ -3,13 +3,14 @@
 use super::saving::{self, Saver};
 use super::scenarios::{self, Source};
 use super::{catalogue, learn, locale, play, screen};
-use crate::args::{IncidentArgs, LearnArgs, PlayArgs};
+use crate::args::{LearnArgs, PlayArgs};
 use crate::i18n::{Text, t};
 use crate::lesson::progress::{Progress, State};
-use crate::store::{Entry, Group, Listing, Row, Store};
+use crate::store::{Entry, Group, Listing, Store};
 use crate::tui::config::Config;
 use crate::tui::terminal::Screen;
 use crate::tui::{Lab, MenuEntries, MenuItem, Sandbox, SavedItem, Welcome};
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
@@ -20,12 +21,13 @@ const SCENARIOS: &str = "scenarios";
 pub fn welcome() -> u8 {
     let Some(config) = screen::config(locale(None)) else { return 2 };
     let mut last: Option<PathBuf> = None;
+    let mut student: Option<String> = None;
     loop {
         // What the user has done in a scenario is saved as a lab, so the list is read again.
         let store = saving::store(None);
         let saved = store.list(None);
-        let student = learn::student::remembered();
-        let progress = saved.progress(saving::recorded_progress().unwrap_or_default(), student.as_deref());
+        let id = student.as_deref().unwrap_or_default();
+        let progress = saved.progress(saving::recorded_progress().unwrap_or_default(), Some(id));
         let mut menu = menu(&config, &progress, student.as_deref(), Some((&store, &saved)));
         if let Some(path) = &last {
             menu.select_file(path);
@@ -33,7 +35,13 @@ pub fn welcome() -> u8 {
         let Some(mut screen) = screen::open() else { return 2 };
         let path = match screen.menu(&menu) {
             Ok(Some(MenuItem::File(path))) if scenarios::is_scenario(&path) => path,
-            Ok(Some(item)) => return open(item, screen, config, &store, &saved),
+            Ok(Some(MenuItem::Student)) => {
+                drop(screen);
+                student = Some(learn::student::ask_for_saved_work(config.words.locale()));
+                last = None;
+                continue;
+            }
+            Ok(Some(item)) => return open(item, screen, config, student, (&store, &saved)),
             Ok(None) => return 0,
             Err(error) => return screen::terminal_error(&error),
         };
@@ -45,12 +53,14 @@ pub fn welcome() -> u8 {
     }
 }
 
-/// Runs an item of the start menu, and returns the exit status.
-fn open(item: MenuItem, screen: Screen, config: Config, store: &Store, saved: &Listing) -> u8 {
+/// Runs an item of the start menu, and returns the exit status. `student` is the id that has been typed there.
+fn open(item: MenuItem, screen: Screen, config: Config, student: Option<String>, saved: (&Store, &Listing)) -> u8 {
+    let (store, saved) = saved;
     let (sandbox, prepare): (_, fn(&mut Lab)) = match item {
         MenuItem::Sandbox => (Sandbox::Swarm, |_| {}),
         MenuItem::Machines => (Sandbox::Machines, |_| {}),
         MenuItem::Traffic => (Sandbox::Swarm, Lab::start_first_minute),
+        MenuItem::Student => unreachable!("the menu asks for the id, and opens again"),
         // These leave the alternate screen first, so that their errors stay visible.
         MenuItem::PolicyLab => {
             drop(screen);
@@ -58,11 +68,11 @@ fn open(item: MenuItem, screen: Screen, config: Config, store: &Store, saved: &L
         }
         MenuItem::Incident(level) => {
             drop(screen);
-            return learn::incident::incident(&IncidentArgs { level: Some(level), ..IncidentArgs::default() });
+            return learn::incident::play_level(level, student);
         }
         MenuItem::Lesson(number) => {
             drop(screen);
-            return learn::learn(&LearnArgs { lesson: Some(number.to_string()), ..LearnArgs::default() });
+            return learn::learn(&LearnArgs { lesson: Some(number.to_string()), student, ..LearnArgs::default() });
         }
         MenuItem::File(path) => {
             drop(screen);
@@ -99,13 +109,17 @@ pub fn for_newcomer(config: &Config) -> Welcome {
     menu(config, &Progress::default(), None, None)
 }
 
-/// The attempts of others than `student` are listed last, by their ids.
+/// `student` is `None` until an id has been asked for. Of other students, the menu shows only the ids.
 fn menu(config: &Config, progress: &Progress, student: Option<&str>, saved: Option<(&Store, &Listing)>) -> Welcome {
     let lessons = learn::titles(config.words.locale());
     let state = |id: &str| progress.lessons.get(id).map_or(State::New, |record| record.state);
     let mut rows = saved.map_or_else(Vec::new, |(_, listing)| listing.rows());
-    let is_own = |row: &Row<'_>| student.is_none_or(|student| row.owner.id() == student);
-    rows.sort_by_key(|row| (!is_own(row) && row.latest().group != Group::Labs).then_some(row.owner.id()));
+    let id = student.unwrap_or_default();
+    let is_offered = |owner: &str| owner.is_empty() || owner == id;
+    let students: BTreeSet<&str> = rows.iter().map(|row| row.owner.id()).filter(|owner| !owner.is_empty()).collect();
+    rows.retain(|row| is_offered(row.owner.id()));
+    let damaged = saved.iter().flat_map(|(_, listing)| &listing.damaged);
+    let damaged: Vec<_> = damaged.filter(|it| is_offered(it.entry.owner().id())).collect();
     let lesson_of = |entry: &Entry| lessons.iter().find(|(_, id, _)| entry.group == Group::Attempts(id.clone()));
     let item = |store: &Store, entry: &Entry, description: Text| SavedItem {
         path: store.location(entry).into(),
@@ -118,16 +132,14 @@ fn menu(config: &Config, progress: &Progress, student: Option<&str>, saved: Opti
         description,
     };
     let mut items: Vec<SavedItem> = Vec::new();
-    if let Some((store, listing)) = saved {
+    if let Some((store, _)) = saved {
         items.extend(rows.iter().map(|row| item(store, row.latest(), store.describe_row(row))));
-        items.extend(
-            listing.damaged.iter().map(|it| item(store, &it.entry, t!(menu_damaged, file = it.entry.name.clone()))),
-        );
+        items.extend(damaged.iter().map(|it| item(store, &it.entry, t!(menu_damaged, file = it.entry.name.clone()))));
     }
 
     // The lesson last worked on if it is not complete, and otherwise the first such lesson after it.
-    let last =
-        rows.iter().filter(|row| is_own(row)).find_map(|row| lesson_of(row.latest())).map_or(0, |(number, ..)| *number);
+    let mut own_rows = rows.iter().filter(|row| row.owner.id() == id);
+    let last = own_rows.find_map(|row| lesson_of(row.latest())).map_or(0, |(number, ..)| *number);
     let open = || lessons.iter().filter(|(_, id, _)| state(id) < State::Assisted).map(|(number, ..)| *number);
     let next = open().find(|number| *number >= last).or_else(|| open().next());
     let states: Vec<(usize, State)> = lessons.iter().map(|(number, id, _)| (*number, state(id))).collect();
@@ -149,8 +161,7 @@ fn menu(config: &Config, progress: &Progress, student: Option<&str>, saved: Opti
             menu.add_scenario(topic.title, path, about(path));
         }
     }
-    let damaged = saved.map_or(0, |(_, listing)| listing.damaged.len());
-    menu.with_saved(items, damaged).with_progress(&states, next)
+    menu.with_saved(items, damaged.len()).with_students(student, &students).with_progress(&states, next)
 }
 
 fn has_name(path: &Path, name: &str) -> bool {

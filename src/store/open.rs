@@ -21,7 +21,7 @@ pub(crate) struct Wanted<'a> {
     pub has_end_step: bool,
     /// A seed that the user has chosen, in place of their personal one.
     pub seed: Option<u64>,
-    /// Only this student's attempts are resumed. A script may name nobody, and then gets anyone's.
+    /// Only this student's attempts are resumed. `None` accepts anyone's, so it needs a seed or a store with one student.
     pub student: Option<&'a str>,
     /// Starts a new attempt.
     pub anew: bool,
@@ -213,6 +213,9 @@ impl Store {
         let student = choice.recording.as_ref().map(|recording| Summary::of(recording).student);
         if let Some(student) = student.as_ref().filter(|student| !student.is_empty() && wanted.seed().is_none()) {
             notices.push(t!(store_resumes_student, student));
+        }
+        if choice.recording.is_none() {
+            notices.extend(wanted.student.and_then(|student| self.newcomer_notice(student)));
         }
         if let (Some(files), Some(new)) = (&self.files, &choice.file) {
             match wanted.file.map(|path| files.absolute(path)) {

@@ -44,6 +44,8 @@ pub enum MenuItem {
     Incident(u8),
     /// A swarm whose service is already under traffic.
     Traffic,
+    /// The question for a student's id, which unlocks their saved work.
+    Student,
 }
 
 /// The menu entries other than new labs.

@@ -14,13 +14,16 @@ use std::path::Path;
 
 /// Formats options that have a value, each with a leading space.
 pub fn options<const N: usize>(options: [(&str, Option<String>); N]) -> String {
-    options.into_iter().filter_map(|(name, value)| Some(format!(" --{name} {}", shell_word(&value?)))).collect()
+    let given = options.into_iter().filter_map(|(name, value)| Some((name, value.filter(|it| !it.is_empty())?)));
+    given.map(|(name, value)| format!(" --{name} {}", shell_word(&value))).collect()
 }
 
 /// The attempts that a command line selects, newest first.
 pub struct Selection {
     pub store: Store,
     pub attempts: Listing,
+    /// Whose attempts they are, unless they are everyone's.
+    pub student: Option<String>,
     /// The command line, without `--list`, `--attempt` and `--export`.
     pub command: String,
     pub locale: Locale,
@@ -38,8 +41,11 @@ impl Selection {
         let mut listing = store.list(None);
         listing.versions.retain(|it| {
             let Group::Attempts(id) = &it.entry.group else { return false };
-            let seed = seed.or_else(|| Some(personal_seed(student?, id)));
-            accepts(id, Request::of(&it.recording)) && seed.is_none_or(|seed| it.recording.start.seed.0 == seed)
+            let own_seed = it.recording.start.seed.0;
+            // A personal seed tells the student, even in 0.1.0, which stored no id.
+            let is_own =
+                student.is_none_or(|student| it.owner.id() == student || own_seed == personal_seed(student, id));
+            accepts(id, Request::of(&it.recording)) && is_own && seed.is_none_or(|seed| own_seed == seed)
         });
         listing.damaged.retain(|it| matches!(&it.entry.group, Group::Attempts(id) if accepts(id, Request::parse(id))));
         listing
@@ -60,6 +66,11 @@ impl Selection {
         } else if args.list {
             outln!("{}", attempts_table(&self.store, &self.attempts, &self.command).render(self.locale));
         }
+        if (args.list || self.attempts.versions.is_empty())
+            && let Some(others) = self.student.as_ref().and_then(|student| self.store.work_of_others(student))
+        {
+            errln!("{}", others.render(self.locale));
+        }
         let chosen = args.attempt.map(|number| {
             let missing = || format!("there is no attempt {number}; run `{} --list`", self.command);
             self.attempts.versions.get(usize::from(number.get()) - 1).map(|it| &it.entry).ok_or_else(missing)
@@ -73,7 +84,11 @@ impl Selection {
     }
 
     fn best(&self) -> Result<Entry, String> {
-        let entries = self.entries();
+        let mut entries = self.entries();
+        // A student's practice is never handed in instead of their graded work.
+        if entries.iter().any(|entry| entry.owner().graded_id().is_some()) {
+            entries.retain(|entry| entry.owner().practising_id().is_none());
+        }
         let best = self.store.best(&entries).map_err(|problem| problem.render(self.locale))?;
         for remark in self.store.passed_over(&entries, &best) {
             errln!("swarmlab: {}", remark.render(self.locale));
@@ -156,7 +171,7 @@ pub fn say_farewell(saver: &Saver, presenter: &LessonPresenter, recording: &Reco
         }
         None => {
             // The seed tells an attempt without an id from those of others.
-            let is_shared = student.is_none() && saving::store(None).has_students();
+            let is_shared = student.is_none() && !saving::store(None).students().is_empty();
             let seed = is_shared.then(|| recording.start.seed.0.to_string());
             format!(
                 "swarmlab learn {}{}",

@@ -43,30 +43,34 @@ pub fn incident(args: &IncidentArgs) -> u8 {
         (Some(seeds), _) => catalogue(course).and_then(|catalogue| verify::verify(&catalogue, args, seeds)),
         (None, Some(file)) => from_stack::add(file, course),
         (None, None) if args.saved.is_given() => serve_saved(args),
-        (None, None) => {
-            let student = student_of(args, None);
-            requested(args, student.as_deref()).and_then(|request| run(&request, args, student.as_deref(), None))
-        }
+        (None, None) => start(args, args.student.clone()),
     })
 }
 
-/// Opens a saved attempt.
+/// Plays an incident that the start menu has offered. `student` is the id that was typed there.
+pub fn play_level(level: u8, student: Option<String>) -> u8 {
+    super::report(start(&IncidentArgs { level: Some(level), ..IncidentArgs::default() }, student))
+}
+
+fn start(args: &IncidentArgs, mut student: Option<String>) -> Result<u8, String> {
+    if student.is_none() && args.seed.is_none() {
+        student = student::identify(args.record.as_deref(), locale(args.lang));
+    }
+    run(&requested(args, student.as_deref())?, args, student.as_deref(), None)
+}
+
+/// Opens a saved attempt. Its owner must have been identified.
 pub(super) fn reopen(entry: &Entry) -> Result<u8, String> {
-    run_saved(entry, &IncidentArgs::default())
+    run_saved(entry, &IncidentArgs::default(), Some(entry.owner().id()))
 }
 
-fn run_saved(entry: &Entry, args: &IncidentArgs) -> Result<u8, String> {
+fn run_saved(entry: &Entry, args: &IncidentArgs, student: Option<&str>) -> Result<u8, String> {
     let request = entry.summary.lesson.as_deref().and_then(Request::parse).ok_or("this is not a saved incident")?;
-    run(&request, args, student_of(args, Some(entry)).as_deref(), Some(entry))
+    run(&request, args, student, Some(entry))
 }
 
-fn student_of(args: &IncidentArgs, entry: Option<&Entry>) -> Option<String> {
-    let ask = || student::confirm(entry, args.record.as_deref(), locale(args.lang));
-    if args.seed.is_some() { None } else { args.student.clone().or_else(ask) }
-}
-
-/// The saved incidents that the options select.
-fn selection(args: &IncidentArgs) -> Selection {
+/// The saved incidents that the options select, among those of `student` or of everyone.
+fn selection(args: &IncidentArgs, student: Option<String>) -> Selection {
     let store = saving::store(args.course.as_deref());
     let accepts = |_: &str, request: Option<Request>| {
         request.is_some_and(|request| {
@@ -75,7 +79,7 @@ fn selection(args: &IncidentArgs) -> Selection {
                 && (args.only.is_empty() || request.clone().limited_to(&args.only).is_ok_and(|it| it == request))
         })
     };
-    let attempts = Selection::attempts(&store, args.seed, args.student.as_deref(), accepts);
+    let attempts = Selection::attempts(&store, args.seed, student.as_deref(), accepts);
     // An incident is graded with the course that it remembers.
     let remembered = attempts.versions.first().and_then(|it| it.entry.summary.course.as_deref());
     let store = saving::store(args.course.as_deref().or(remembered));
@@ -83,15 +87,24 @@ fn selection(args: &IncidentArgs) -> Selection {
         ("level", args.level.map(|level| level.to_string())),
         ("topic", args.topic.clone()),
         ("only", (!args.only.is_empty()).then(|| args.only.join(","))),
-        ("student", args.student.clone()),
+        ("student", student.clone()),
         ("seed", args.seed.map(|seed| seed.to_string())),
     ]);
-    Selection { store, attempts, command: format!("swarmlab incident{options}"), locale: locale(args.lang) }
+    Selection { store, attempts, student, command: format!("swarmlab incident{options}"), locale: locale(args.lang) }
 }
 
 /// Serves `--list`, `--attempt` and `--export`.
 fn serve_saved(args: &IncidentArgs) -> Result<u8, String> {
-    selection(args).serve(&args.saved)?.map_or(Ok(0), |entry| run_saved(entry, args))
+    let (mut student, locale) = (args.student.clone(), locale(args.lang));
+    if student.is_none() && args.seed.is_none() {
+        student = student::identify_for_listing(locale);
+    }
+    let selection = selection(args, student.clone());
+    let Some(entry) = selection.serve(&args.saved)? else { return Ok(0) };
+    if student.is_none() && args.seed.is_none() {
+        student = Some(student::owner_of_listed(entry, locale)?);
+    }
+    run_saved(entry, args, student.as_deref())
 }
 
 fn request_at(level: u8, args: &IncidentArgs) -> Result<Request, String> {
@@ -105,8 +118,7 @@ fn requested(args: &IncidentArgs, student: Option<&str>) -> Result<Request, Stri
     else {
         return request_at(args.level.unwrap_or(1), args);
     };
-    let mut saved = selection(args).entries();
-    saved.retain(|entry| student.is_none_or(|student| entry.owner().id() == student));
+    let saved = selection(args, student.map(str::to_owned)).entries();
     let is_latest =
         |entry: &&Entry| saved.iter().find(|it| it.group == entry.group).is_some_and(|it| it.name == entry.name);
     let unfinished = saved.iter().filter(is_latest).find(|entry| !entry.summary.is_finished());

@@ -109,7 +109,8 @@ fn scan_titles(sources: &Sources, locale: Locale) -> impl Iterator<Item = (usize
 pub fn choose(student: Option<&str>, locale: Locale) -> Result<Option<String>, String> {
     let (display_name, sources) = lesson::shipped();
     let (course, _) = read(&display_name, &sources)?;
-    let listing = saving::store(None).list(None);
+    let store = saving::store(None);
+    let listing = store.list(None);
     saving::report_damage(&listing, locale);
     let recorded = saving::recorded_progress().map_err(|problem| errln!("{}", problem.render(locale)));
     let progress = listing.progress(recorded.unwrap_or_default(), student);
@@ -127,6 +128,9 @@ pub fn choose(student: Option<&str>, locale: Locale) -> Result<Option<String>, S
     if !others.is_empty() {
         outln!("\n{}\n", Notice::BuiltInList.render(locale));
         others.iter().for_each(|(_, id, title)| outln!("  {id:<16} {title}"));
+    }
+    if let Some(others) = student.and_then(|student| store.work_of_others(student)) {
+        outln!("\n{}", others.render(locale));
     }
     if !std::io::stdin().is_terminal() {
         outln!("\n{}", Notice::Usage.render(locale));

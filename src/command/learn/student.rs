@@ -1,86 +1,113 @@
-//! Asks who is at a terminal, and remembers the answer in the data folder. An empty id stands for practice.
+//! Finds out who is working. A student types their id, passes it, or names a file that has it. An empty id stands for none.
 
 use crate::command::{saving, stdout};
-use crate::i18n::{Locale, Text, t};
+use crate::i18n::{Locale, t};
 use crate::lesson::Owner;
 use crate::session::path::{Access, lessons_folder, write_atomically};
-use crate::store::Entry;
+use crate::store::{Entry, Store};
+use std::collections::BTreeSet;
 use std::io::IsTerminal;
 use std::path::Path;
 
+/// Holds the last answer. It decides only whether the question is asked, and is never used as an id.
 const FILE: &str = "student.txt";
 const MAX_BYTES: u64 = 4096;
 
-/// Answers to a question that are no id, in the languages of the course.
-const YES: [&str; 5] = ["", "y", "yes", "д", "да"];
-const NO: [&str; 4] = ["n", "no", "н", "нет"];
-
-/// Scripts are not asked, and neither use nor change the remembered id.
 fn is_interactive() -> bool {
-    std::io::stdin().is_terminal() && std::io::stdout().is_terminal()
+    std::io::stdin().is_terminal()
 }
 
-/// The id that was given last at a terminal.
-pub fn remembered() -> Option<String> {
-    if !is_interactive() {
-        return None;
-    }
-    let path = lessons_folder()?.join(FILE);
-    Some(String::from_utf8(crate::real_files::read(&path, MAX_BYTES).ok()?).ok()?.trim().to_owned())
+/// Whether the last answer was an id. `None` if nobody has been asked.
+fn was_id_given() -> Option<bool> {
+    let answer = crate::real_files::read(&lessons_folder()?.join(FILE), MAX_BYTES).ok()?;
+    Some(!answer.trim_ascii().is_empty())
 }
 
 pub(super) fn remember(id: &str) {
     if is_interactive()
         && let Some(folder) = lessons_folder()
     {
-        // If this fails, the question only has no default.
+        // If this fails, the question is only asked again.
         let _ = write_atomically(&folder.join(FILE), id.as_bytes(), Access::Default);
     }
 }
 
-/// Asks for the id of a run whose options give none. It suggests the owner of the saved attempt or of the `--record` file
-/// that the run names, and otherwise the last id. `None` in a script, and if nobody has ever been asked here.
-pub(super) fn confirm(entry: Option<&Entry>, record: Option<&Path>, locale: Locale) -> Option<String> {
-    if !is_interactive() {
-        return None;
+/// The id for a run whose options give none. `None` at a terminal that has never had an id, and for a script, which then
+/// resumes the latest attempt. Stored scripts rely on that, so it is refused only where it could be the wrong student's.
+pub(super) fn identify(record: Option<&Path>, locale: Locale) -> Option<String> {
+    if let Some(path) = record
+        && let Some(student) = id_in_file(path)
+    {
+        errln!("{}", t!(store_id_from_file, file = path.display().to_string(), student).render(locale));
+        return Some(student);
     }
-    let in_file = || Some(Owner::of(&saving::files(None).recording(record.filter(|path| path.is_file())?)?));
-    let suggested = match entry.map(Entry::owner).or_else(in_file) {
-        Some(Owner::Practising(id) | Owner::Graded(id)) => Some(id),
-        Some(Owner::Anonymous) if entry.is_some() => return Some(String::new()),
-        Some(Owner::Anonymous) => return Some(ask(locale)),
-        None => remembered(),
-    };
-    let Some(student) = suggested.clone().filter(|id| !id.is_empty()) else {
-        return if saving::store(None).has_students() { Some(ask(locale)) } else { suggested };
-    };
-    let answer = read_answer(&t!(lesson_student_continue, student), locale);
-    Some(match answer {
-        Some(answer) if YES.contains(&answer.to_lowercase().as_str()) => student,
-        Some(answer) if !NO.contains(&answer.to_lowercase().as_str()) => answer,
-        _ => ask(locale),
-    })
+    let store = saving::store(None);
+    if is_interactive() {
+        return match was_id_given() {
+            None if store.students().is_empty() => None,
+            Some(false) if store.students().is_empty() => Some(String::new()),
+            _ => Some(ask(locale)),
+        };
+    }
+    if students_at_work(&store).len() > 1 {
+        return Some(String::new());
+    }
+    // Another file than the student's own is a sign of another person.
+    record.map(|path| store.student_recording_in(path).unwrap_or_default())
 }
 
-/// Like [`confirm`], and also asks the first user of a data folder.
-pub(super) fn identify(entry: Option<&Entry>, record: Option<&Path>, locale: Locale) -> Option<String> {
-    confirm(entry, record, locale).or_else(|| is_interactive().then(|| ask(locale)))
+/// Like [`identify`], and also asks the first user of a data folder.
+pub(super) fn identify_for_lesson(record: Option<&Path>, locale: Locale) -> Option<String> {
+    identify(record, locale).or_else(|| is_interactive().then(|| ask(locale)))
+}
+
+/// Whose attempts to list, export or number. `None` for a script, which may read everyone's.
+pub(super) fn identify_for_listing(locale: Locale) -> Option<String> {
+    let is_watched = is_interactive() && std::io::stdout().is_terminal();
+    (is_watched && !saving::store(None).students().is_empty()).then(|| ask_for_saved_work(locale))
+}
+
+/// The id under which an attempt opens that was chosen from everyone's. A number does not say who has chosen it.
+pub(super) fn owner_of_listed(entry: &Entry, locale: Locale) -> Result<String, String> {
+    let student = entry.owner().id().to_owned();
+    let store = saving::store(None);
+    let only_owner = BTreeSet::from([student.clone()]);
+    let is_certain = !is_interactive() && (store.students() == only_owner || students_at_work(&store) == only_owner);
+    if student.is_empty() || is_certain { Ok(student) } else { Err(t!(store_needs_id, student).render(locale)) }
+}
+
+/// The students who have an unfinished attempt.
+fn students_at_work(store: &Store) -> BTreeSet<String> {
+    let unfinished = store.entries(None).into_iter().filter(|entry| !entry.summary.is_finished());
+    unfinished.map(|entry| entry.owner().id().to_owned()).filter(|id| !id.is_empty()).collect()
+}
+
+fn id_in_file(path: &Path) -> Option<String> {
+    if !path.is_file() {
+        return None;
+    }
+    let owner = Owner::of(&saving::files(None).recording(path)?);
+    (owner != Owner::Anonymous).then(|| owner.id().to_owned())
 }
 
 fn ask(locale: Locale) -> String {
     outln!("{}", t!(lesson_student_about).render(locale));
-    read_answer(&t!(lesson_student_prompt), locale).unwrap_or_default()
+    read_id(&t!(lesson_student_prompt).render(locale))
 }
 
-/// `None` at the end of input.
-fn read_answer(question: &Text, locale: Locale) -> Option<String> {
+pub fn ask_for_saved_work(locale: Locale) -> String {
+    read_id(&t!(lesson_student_saved_prompt).render(locale))
+}
+
+/// Empty at the end of input.
+fn read_id(question: &str) -> String {
     loop {
-        out!("{} ", question.render(locale));
+        out!("{question} ");
         stdout::flush();
-        let answer = std::io::stdin().lines().next()?.ok()?;
+        let Some(Ok(answer)) = std::io::stdin().lines().next() else { return String::new() };
         // An arrow key leaves an escape sequence in the line.
         if !answer.trim().contains(char::is_control) {
-            return Some(answer.trim().to_owned());
+            return answer.trim().to_owned();
         }
     }
 }

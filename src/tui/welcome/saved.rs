@@ -4,6 +4,7 @@ use super::{List, MenuItem, Section, Target, Welcome, file, stem};
 use crate::i18n::{Text, t};
 use crate::lesson::Notice;
 use crate::lesson::progress::State;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 /// A saved attempt or lab.
@@ -31,6 +32,26 @@ impl Welcome {
             self.add(Section::FirstLesson, item, t!(menu_course_start, number, title), "");
         } else {
             self.add(Section::Continue, item, t!(menu_course_continue, number, title), "");
+        }
+        self
+    }
+
+    /// Offers to type an id, if any `students` have saved work. `present` is `None` until an id has been asked for.
+    pub(crate) fn with_students(mut self, present: Option<&str>, students: &BTreeSet<&str>) -> Self {
+        if students.is_empty() {
+            return self;
+        }
+        let (section, title, about) = match present {
+            None => (Section::Continue, t!(menu_student_enter), Text::default()),
+            Some("") => (Section::More, t!(menu_student_enter), Text::default()),
+            Some(student) if students.contains(student) => {
+                (Section::More, t!(menu_student_is, student), t!(menu_student_change))
+            }
+            Some(student) => (Section::More, t!(menu_student_is, student), t!(menu_student_new)),
+        };
+        self.add(section, MenuItem::Student, title, about);
+        for student in students.iter().copied().filter(|student| Some(*student) != present) {
+            self.add(Section::Attempts, MenuItem::Student, t!(menu_student_work, student), t!(menu_student_work_about));
         }
         self
     }

@@ -83,14 +83,15 @@ fn the_start_menu_resumes_an_attempt_and_its_last_screen_names_the_file() {
         let sandbox = classroom(&format!("attempt-menu-{name}"));
         sandbox.ok(LEARN, BEGIN);
         let terminal = screen(&sandbox, "");
-        terminal.wait_for_text("Continue the course: lesson 1, More replicas");
-        terminal.send(keys);
-        // A script leaves no id to suggest, but a chosen attempt has one.
-        match name {
-            "first" => terminal.answer_id("s1"),
-            "saved" => terminal.continue_as("s1"),
-            _ => {}
+        terminal.wait_for_text("Start the course");
+        // A file has the id.
+        if name != "file" {
+            terminal.send("\r");
+            terminal.wait_for_text("without an id:");
+            terminal.send("s1\r");
+            terminal.wait_for_text("Continue the course: lesson 1, More replicas");
         }
+        terminal.send(keys);
         terminal.wait_for_text("Ask for three");
         terminal.send("docker service scale web=3\r");
         terminal.wait_for_text("Three run");
@@ -335,7 +336,9 @@ fn only_a_students_own_finished_attempt_is_mentioned() {
     sandbox.run("learn own-scale --student ann", &format!("{BEGIN}{FINISH}"));
     sandbox.run("learn own-scale --student s1", BEGIN);
     let notice = "finished this before";
-    let resumed = sandbox.run("learn own-scale --record other.rec", "").stdout;
-    assert!(resumed.contains("s1") && !resumed.contains(notice), "{resumed}");
+    for options in ["--student s1", "--record other.rec"] {
+        let screen = sandbox.run(&format!("learn own-scale {options}"), "").stdout;
+        assert!(!screen.contains(notice), "{screen}");
+    }
     assert!(sandbox.run("learn own-scale --student ann --anew", "").stdout.contains(notice));
 }

@@ -126,7 +126,7 @@ fn a_file_without_an_id_comes_with_a_warning() {
 #[test]
 #[cfg(unix)]
 #[ignore = "slow"]
-fn a_student_at_a_terminal_types_their_id_once_and_then_confirms_it() {
+fn a_student_types_their_id_for_each_run_and_someone_who_practises_is_asked_once() {
     for id in ["s17", ""] {
         let home = scratch_folder(&format!("asked-once-{id}"));
         for lesson in ["1", "2"] {
@@ -135,10 +135,8 @@ fn a_student_at_a_terminal_types_their_id_once_and_then_confirms_it() {
                 &home,
                 &["learn", lesson, "--record", &format!("{lesson}.rec")],
             );
-            if lesson == "1" {
+            if lesson == "1" || !id.is_empty() {
                 terminal.answer_id(id);
-            } else if !id.is_empty() {
-                terminal.continue_as(id);
             }
             terminal.wait_for_text("Press Enter");
             terminal.send("next\r");
@@ -149,7 +147,7 @@ fn a_student_at_a_terminal_types_their_id_once_and_then_confirms_it() {
         }
         if !id.is_empty() {
             let terminal = crate::support::terminal::Pty::start_in(&home, &home, &["incident", "--record", "i.rec"]);
-            terminal.continue_as(id);
+            terminal.answer_id(id);
             terminal.wait_for_text("s17: ");
             terminal.send("echo $((6 * 700))\r");
             terminal.wait_for_text("4200");

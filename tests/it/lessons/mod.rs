@@ -20,6 +20,7 @@ mod rolled_back;
 mod roster;
 mod russian;
 mod setbacks;
+mod shared_account;
 mod spoilers;
 mod straying;
 mod students;

@@ -45,6 +45,57 @@ fn a_classmates_file_earns_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn if_most_files_have_ids_on_the_roster_another_earns_no_grade() {
+    let sandbox = course("most");
+    sandbox.write("roster.csv", "Username,Grade\ns1,\ns2,\ns3,\ns4,\ns5,\n");
+    let upload = || {
+        let output = sandbox.run("grade class --roster roster.csv --gradebook upload.csv", "");
+        (sandbox.read("upload.csv").replace("Username,Grade\n", "").replace('\n', " "), output.stderr)
+    };
+    sandbox.ok("learn one --record class/s2.rec", LOOK);
+    sandbox.ok("learn one --student zz --record class/s3.rec", LOOK);
+    for student in ["s1", "s4"] {
+        sandbox.ok(&format!("learn one --student {student} --record class/{student}.rec"), LOOK);
+    }
+    assert_eq!(upload().0, "s1,10 s2,10 s3,10 s4,10 s5, ", "half of the files are not most");
+
+    sandbox.ok("learn one --student s5-laptop --record class/s5.rec", LOOK);
+    let (cells, messages) = upload();
+    assert_eq!(cells, "s1,10 s2, s3, s4,10 s5,10 ");
+    for student in ["s2", "s3"] {
+        let note = messages.lines().find(|line| line.starts_with(&format!("upload.csv: {student}: ")));
+        assert!(note.is_some_and(|note| note.contains("10 of 10")), "{messages}");
+    }
+    assert!(sandbox.grades("class --roster roster.csv").iter().all(|grade| grade["points"] == 10));
+
+    sandbox.ok("learn one --student s2 --record class/s2-own.rec", "\n");
+    assert_eq!(upload().0, "s1,10 s2,0 s3, s4,10 s5,10 ", "a better file without the id does not count");
+}
+
+#[test]
+fn a_file_with_the_suggested_name_is_graded_under_its_id() {
+    let sandbox = course("named");
+    for (student, file) in [("s1", "s1-one.rec"), ("s2@example.org", "s2_example.org-one.rec")] {
+        sandbox.ok(&format!("learn one --student {student} --record {file}"), LOOK);
+        assert_eq!(grade(&sandbox, file)["student"], student);
+    }
+}
+
+#[test]
+fn a_roster_is_read_in_the_code_page_that_makes_its_header_known() {
+    let sandbox = course("code-page");
+    sandbox.ok("learn one --student s1 --record class/s1.rec", LOOK);
+    for encoding in [encoding_rs::WINDOWS_1251, encoding_rs::IBM866, encoding_rs::KOI8_R] {
+        for roster in ["ФИО\ns1\n", "ФИО,Grade\ns1,\n", "Имя;id\nAnn;s1\n"] {
+            std::fs::write(sandbox.0.join("roster.csv"), encoding.encode(roster).0).unwrap();
+            let grades = sandbox.grades("class --roster roster.csv");
+            assert_eq!(Vec::from_iter(grades.iter().map(|it| &it["student"])), ["s1"], "{encoding:?}: {roster}");
+        }
+    }
+}
+
+#[test]
 fn a_student_without_an_id_never_exports_a_classmates_attempt() {
     let sandbox = course("export");
     sandbox.ok("learn one --student s1", LOOK);
@@ -170,11 +221,10 @@ fn at_terminal(sandbox: &Sandbox, line: &str) -> Pty {
 fn the_next_student_at_a_terminal_is_asked_and_gets_nothing_of_the_last() {
     for mode in ["", " --plain"] {
         let sandbox = course(&format!("turns{}", mode.trim()));
-        let turn = |line: &str, answer: Option<(&str, &str)>, word: &str, recalled: &str| {
+        let turn = |line: &str, answer: Option<&str>, word: &str, recalled: &str| {
             let pty = at_terminal(&sandbox, &format!("{line}{mode}"));
-            if let Some((suggested, typed)) = answer {
-                pty.wait_for_text(&format!("as {suggested}?"));
-                pty.send(&format!("{typed}\r"));
+            if let Some(id) = answer {
+                pty.answer_id(id);
             }
             pty.wait_for_text("There is one node.");
             // The shell computes the sum, so that only its output has it.
@@ -195,11 +245,11 @@ fn the_next_student_at_a_terminal_is_asked_and_gets_nothing_of_the_last() {
             pty.wait_for_clean_exit();
         };
         turn("learn one --student s1", None, "first", "");
-        turn("learn one --record s2.rec", Some(("s1", "s2")), "second", "");
-        turn("learn two", Some(("s2", "")), "third", "second");
-        turn("learn two --record s1.rec", Some(("s2", "s1")), "fourth", "first");
+        turn("learn one --record s2.rec", Some("s2"), "second", "");
+        turn("learn two", Some("s2"), "third", "second");
+        turn("learn two --record s1.rec", Some("s1"), "fourth", "first");
         // A file says whose attempt it holds.
-        turn("learn one --record s2.rec", Some(("s2", "y")), "second", "");
+        turn("learn one --record s2.rec", None, "second", "");
         assert!(sandbox.read("s2.rec").contains("student s2") && !sandbox.read("s2.rec").contains("echo first"));
         assert!(sandbox.read("s1.rec").contains("student s1") && !sandbox.read("s1.rec").contains("echo third"));
     }

@@ -34,16 +34,10 @@ fn non_zero(count: u16) -> NonZeroU16 {
 }
 
 impl Pty {
-    /// Answers the question that comes before a student's first lesson.
+    /// Answers the question that comes before a lesson.
     pub fn answer_id(&self, id: &str) {
         self.wait_for_text("practise");
         self.send(&format!("{id}\r"));
-    }
-
-    /// Accepts the id that a run suggests.
-    pub fn continue_as(&self, id: &str) {
-        self.wait_for_text(&format!("as {id}?"));
-        self.send("\r");
     }
 
     pub fn shell(home: &Path, args: &[&str]) -> Self {

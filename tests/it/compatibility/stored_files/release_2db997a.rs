@@ -56,13 +56,13 @@ fn saved_attempts_are_exported_and_can_be_finished() {
 #[test]
 #[ignore = "slow"]
 #[cfg(target_os = "linux")]
-fn a_new_lesson_starts_with_the_remembered_id() {
+fn a_new_lesson_starts_with_the_typed_id() {
     let sandbox = fixtures("id");
     let data = sandbox.0.join("data").display().to_string();
     let arguments = ["learn", "3", "--plain", "--record", "new.rec"];
     let environment = [("XDG_DATA_HOME", data.as_str())];
     let terminal = crate::support::terminal::Pty::spawn_with(true, &sandbox.0, &sandbox.0, &arguments, &environment);
-    terminal.continue_as("s1");
+    terminal.answer_id("s1");
     terminal.wait_for_text("Lesson 3");
     terminal.exit_with("\rexit\r");
     assert_eq!(sandbox.grades("--personal new.rec")[0]["student"], "s1");
