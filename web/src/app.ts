@@ -15,14 +15,15 @@ import { chosenMode } from "./settings";
 import { type SharedLink, shareLink } from "./share";
 import { Simulator } from "./simulator";
 import * as storage from "./storage";
-import { confirmedStudent, confirmStudent, followAttemptOf, needsConfirmation, student } from "./student";
+import { confirmStudent, needsConfirmation, student, usesIds } from "./student";
 import { downloadSubmission, warnOfDamage } from "./submission";
 import { downloadRecording } from "./transfer";
 
 export type Page = "loading" | "home" | "drill" | Lab;
 
 export interface StudentQuestion {
-  suggested: string;
+  /** Whose work waits for the answer, if it has an id. */
+  owner: string;
   /** Takes the id, or `undefined` if the dialog is dismissed. */
   answer(id?: string): void;
 }
@@ -143,7 +144,7 @@ export class App {
   /** Asks for the student id. An open lesson switches to that student's attempt, because the id determines the seed. */
   async identify() {
     const lesson = this.lab?.lesson;
-    if (!(await this.askStudent(lesson?.student ?? student()))) return;
+    if (!(await this.askStudent())) return;
     if (!lesson) await this.showHome();
     else if (lesson.student !== student()) this.go({ lesson: lesson.id });
   }
@@ -263,7 +264,7 @@ export class App {
   private async route() {
     const { link, kind } = parseLink(location.hash);
     const tab: TabState | null = history.state;
-    const known = this.continuing ?? tab?.student;
+    const isSameStudent = (this.continuing ?? tab?.student) === student();
     this.continuing = undefined;
     if (link.lang && !storage.read("language")) await this.translate(link.lang);
     if (!kind) return this.showHome();
@@ -275,12 +276,13 @@ export class App {
     const id = tab?.lab ?? link.lab ?? "";
     const saved = storage.savedLab(id);
     if (saved) {
-      if (saved.lesson && !tab && needsConfirmation()) {
-        await this.listSavedWork();
-        const owner = this.savedWork.value.rows.find((row) => row.versions.includes(id))?.student ?? saved.student;
-        const isAnswered = await this.askStudent(owner);
-        if (!isAnswered && owner) return this.leaveQuestion();
-        if (isAnswered && student() !== owner) return this.go({ lesson: saved.lesson }, "replaceState");
+      if (saved.lesson) {
+        const owner = await this.ownerOf(saved);
+        const isAsked = owner !== student() || (!tab && needsConfirmation());
+        const isAnswered = isAsked && (await this.askStudent(owner));
+        if (owner !== student()) {
+          return isAnswered ? this.go({ lesson: saved.lesson }, "replaceState") : this.leaveQuestion();
+        }
       }
       // An attempt that opened in the past would seem to have lost its progress.
       const position = saved.lesson ? { view: saved.view } : positionOf(saved);
@@ -288,12 +290,17 @@ export class App {
     }
     if (storage.labText(id) !== undefined) throw new Problem("damaged_labs", id);
     if (kind === "lab") throw new Problem("unknown_lab");
+    // A link to an attempt has its id, as a file does, but only for the one who has opened the link.
+    if (kind === "recording" && tab?.student && !isSameStudent) {
+      await this.askStudent(tab.student);
+      if (tab.student !== student()) return this.leaveQuestion();
+    }
 
     const origin: Origin = { title: t(`title_${kind}`, { name: value }) };
     let target: Target;
     if (kind === "lesson") {
-      if (known === undefined && !(await this.askStudentOnce(value, link.seed))) return this.leaveQuestion();
-      target = attempt(value, known ?? student(), !tab && link.seed === undefined);
+      if (!isSameStudent && !(await this.askStudentOnce(value, link.seed))) return this.leaveQuestion();
+      target = attempt(value, student(), tab?.student !== student() && link.seed === undefined);
     } else if (kind === "scenario") {
       target = { source: { scenario: { name: value } } };
       if (presentationOf(value)) origin.title = t(`demo_${presentationOf(value)}`);
@@ -312,13 +319,19 @@ export class App {
 
   /** The id cannot be changed later, so a visit's first lesson asks for it. Returns false if the lesson must not open. */
   private async askStudentOnce(name: string, seed: string | undefined): Promise<boolean> {
-    const suggested = student();
     // A link with a seed opens practice, which needs no id.
-    if (!needsConfirmation() || (seed !== undefined && !suggested)) return true;
+    if (!needsConfirmation() || (seed !== undefined && !usesIds())) return true;
     const { lessons } = await this.simulator.call("catalogue", null);
     const isLesson = lessons.some(({ id, number }) => id === name || number === Number.parseInt(name, 10));
-    if (!isLesson && !suggested && !name.startsWith("incident-")) return true;
-    return (await this.askStudent(suggested)) || !suggested;
+    if (!isLesson && !name.startsWith("incident-")) return true;
+    return (await this.askStudent()) || !usesIds();
+  }
+
+  /** The summary of a student's practice lacks the id. */
+  private async ownerOf({ id, student }: storage.SavedLab): Promise<string> {
+    if (student) return student;
+    await this.listSavedWork();
+    return this.savedWork.value.rows.find((row) => row.versions.includes(id))?.student ?? "";
   }
 
   /** Returns to the start page, unless another address has dismissed the question. */
@@ -343,7 +356,7 @@ export class App {
       items: storage.storeItems(),
       random: Math.random().toString(36).slice(2),
       title: origin.title,
-      student: confirmedStudent(),
+      student: student(),
     };
     const opened = await this.simulator.call("open", { target, storage: store }).catch((error) => {
       if (this.lab) this.lab.active = true;
@@ -353,7 +366,8 @@ export class App {
     });
     const { lesson, warnings, needsTerminal, saved } = opened;
     const isClassmates = lesson?.student && student() && lesson.student !== student();
-    if (lesson) followAttemptOf(lesson.student);
+    // Only a file, or a link with a recording, can bring another id.
+    if (lesson && lesson.student !== student()) confirmStudent(lesson.student);
     if (address) history.pushState(null, "", formatLink(address));
     notices.value = [];
     for (const warning of warnings) notify(warning);
@@ -372,6 +386,8 @@ export class App {
     if (!isTerminal) await (target.source === "policies" ? lab.apply("toggleComparison") : lab.compare(compared));
     lab.presenting.value = Boolean(target.presenting) && lab.picture.value !== null;
     this.show(lab);
+    // The entry in the browser's history must name the student before anyone can return to it.
+    if (lesson) await lab.checkpoint();
     return lab;
   }
 
@@ -403,9 +419,9 @@ export class App {
   }
 
   /** Returns false if the dialog was dismissed. */
-  private async askStudent(suggested: string): Promise<boolean> {
+  private async askStudent(owner = ""): Promise<boolean> {
     const id = await new Promise<string | undefined>((answer) => {
-      this.studentQuestion.value = { suggested, answer };
+      this.studentQuestion.value = { owner, answer };
     });
     this.studentQuestion.value = undefined;
     if (id !== undefined) confirmStudent(id);

@@ -8,7 +8,7 @@ import type { Simulator } from "./simulator";
 export const MAX_RECORDING_BYTES = 64 << 20;
 const MAX_FILE_BYTES = 1 << 20;
 const MAX_SCENARIO_FILES = 1000;
-const RECORDING_HEAD = "# A recording of swarmlab";
+export const RECORDING_HEAD = "# A recording of swarmlab";
 
 /** Lists a folder. A dropped one is not opened before this is called. */
 export type Folder = () => Promise<[name: string, item: File | Folder][]>;

@@ -5,14 +5,14 @@ import { type Notice, notify } from "./notices";
 import { Problem } from "./protocol";
 import type { Simulator } from "./simulator";
 import { unreadableLabs } from "./storage";
-import { downloadChecked } from "./transfer";
+import { download } from "./transfer";
 
 export function downloadSubmission(
   simulator: Simulator,
   { name, recording, result, damaged }: Submission,
   actions: Notice["actions"] = [],
 ) {
-  downloadChecked(simulator, name, recording);
+  download(simulator, name, recording);
   notify(new Problem("submission", result), "status", actions);
   warnOfDamage(damaged);
 }

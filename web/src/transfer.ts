@@ -1,21 +1,20 @@
 // Downloads and the clipboard.
 
+import { RECORDING_HEAD } from "./files";
 import { dismiss, notify } from "./notices";
 import { Problem } from "./protocol";
 import type { Simulator } from "./simulator";
 
-export function download(name: string, text: string) {
+/** Every download passes through here, so that a recording's confidential-looking files are always named. */
+export function download(simulator: Simulator, name: string, text: string): void {
   const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
   Object.assign(document.createElement("a"), { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
-}
-
-/** Downloads a file and, if it is a recording, names its confidential-looking files. It works without a simulator too. */
-export function downloadChecked(simulator: Simulator, name: string, text: string) {
-  download(name, text);
+  if (!text.startsWith(RECORDING_HEAD)) return;
   dismiss("download_confidential");
   simulator.call("confidential", text).then(
     (files) => files && notify(new Problem("download_confidential", files), "status"),
+    // Saved work can be downloaded even if the simulator has failed.
     () => {},
   );
 }
@@ -23,7 +22,7 @@ export function downloadChecked(simulator: Simulator, name: string, text: string
 /** Downloads exactly this recording. For an attempt, the name differs from that of the file to hand in. */
 export function downloadRecording(simulator: Simulator, text: string, lesson?: string, student?: string) {
   const parts = lesson ? [student, lesson, "version"] : ["lab"];
-  downloadChecked(simulator, `${parts.filter(Boolean).join("-")}.rec`, text);
+  download(simulator, `${parts.filter(Boolean).join("-")}.rec`, text);
 }
 
 export async function copy(text: string) {

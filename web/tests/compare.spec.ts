@@ -122,3 +122,13 @@ test("a typed lab runs with 30 seeds, which can be cancelled", async ({ page }) 
   await paused(page);
   await expectNativeSummary(page, () => downloaded(page, () => page.getByRole("button", { name: /\.rec$/ }).click()));
 });
+
+test("the file of 30 seeds is named as confidential if it has a password", async ({ page }) => {
+  await openSandbox(page, "#policies");
+  await run(page, "docker login -u ci -p DUMMY_typed");
+  await click(page, "Run 30 seeds");
+  await page.locator(".seeds-summary").waitFor({ timeout: 120_000 });
+  await downloaded(page, () => page.getByRole("button", { name: /\.rec$/ }).click());
+  await expect(page.locator(".notice", { hasText: "downloaded recording" })).toContainText("docker login");
+  await keepScreenshot(page, "confidential");
+});

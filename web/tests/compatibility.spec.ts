@@ -1,7 +1,7 @@
 // Labs and links that the site of each release stored still open.
 
 import type { Page } from "@playwright/test";
-import { click, continueAs, expect, fixture, openSandbox, paused, restoreStorage, run, shows, test } from "./support";
+import { click, expect, fixture, identify, openSandbox, paused, restoreStorage, run, shows, test } from "./support";
 
 async function expectSandboxState(page: Page, service = "kept") {
   await run(page, `docker service inspect ${service} --format 'kept={{.Spec.Mode.Replicated.Replicas}} replicas'`);
@@ -12,6 +12,7 @@ async function expectSandboxState(page: Page, service = "kept") {
 
 test("the stored labs are listed, and the sandbox opens with its state", async ({ page }) => {
   await restoreStorage(page);
+  await identify(page, "s1");
   const labs = page.locator("#saved a");
   await expect(labs).toContainText(["Sandbox", "Services, tasks and containers"]);
   await labs.first().click();
@@ -22,9 +23,9 @@ test("the stored labs are listed, and the sandbox opens with its state", async (
 
 test("the stored lesson resumes", async ({ page }) => {
   await restoreStorage(page);
+  await identify(page, "s1");
   await expect(page.locator("#lessons a").nth(2)).toContainText("In progress");
   await page.locator("#saved a").last().click();
-  await continueAs(page, "s1");
   await paused(page);
   await expect(page.locator(".lesson-head")).toContainText("Lesson 3 · Step");
   await shows(page, "docker node ls");
@@ -37,11 +38,11 @@ test("a shared link opens with its state", async ({ page }) => {
 
 test("the three labs of dde44de are listed, and open with their state", async ({ page }) => {
   await restoreStorage(page, "dde44de");
+  await identify(page, "s1");
   const labs = page.locator("#saved a");
   await expect(labs).toContainText(["Sandbox", "Incident", "Recovering from quorum loss"]);
 
   await page.locator("#lessons a", { hasText: "In progress" }).click();
-  await continueAs(page, "s1");
   await paused(page);
   await expect(page.locator(".lesson-head")).toContainText("Lesson 9 · Step 3");
   await expect(page.locator(".student")).toHaveText("s1");
@@ -76,6 +77,7 @@ async function expectRolledBackSwarm(page: Page) {
 
 test("the three labs of f45fd38 are listed, and its swarm opens under traffic", async ({ page }) => {
   await restoreStorage(page, "f45fd38");
+  await identify(page, "s1");
   const labs = page.locator("#saved a");
   await expect(labs).toContainText([/Scheduling and scaling.*53 of 58/, "12 of 58", "A swarm under traffic"]);
   await labs.last().click();
@@ -96,6 +98,7 @@ async function expectProject(page: Page) {
 
 test("the four labs of f999f1b are listed with its progress, and its project opens", async ({ page }) => {
   await restoreStorage(page, "f999f1b");
+  await identify(page, "s1");
   const labs = page.locator("#saved a");
   await expect(labs).toHaveCount(4);
   for (const score of ["76 of 76", "126 of 126", "34 of 126"]) {
@@ -122,6 +125,7 @@ async function expectLostWorker(page: Page) {
 
 test("the four labs of 2db997a are listed, and its free lab opens", async ({ page }) => {
   await restoreStorage(page, "2db997a");
+  await identify(page, "s1");
   const labs = page.locator("#saved a");
   await expect(labs).toHaveCount(4);
   for (const score of ["76 of 76", "121 of 126", "44 of 76"]) {
@@ -147,6 +151,7 @@ async function expectLibrary(page: Page) {
 
 test("the five labs of 2a8c478 are listed, and its project opens", async ({ page }) => {
   await restoreStorage(page, "2a8c478");
+  await identify(page, "s1");
   const labs = page.locator("#saved a");
   await expect(labs).toHaveCount(5);
   for (const score of ["71 of 76", "24 of 102", "76 of 76", "54 of 54"]) {
@@ -170,6 +175,7 @@ async function expectContinuedPrompt(page: Page) {
 
 test("the labs of 71a8730 are listed, and its continued lab keeps its prompt", async ({ page }) => {
   await restoreStorage(page, "71a8730");
+  await identify(page, "s1");
   const labs = page.locator("#saved a");
   await expect(labs).toHaveCount(4);
   // An open attempt without points shows no score.

@@ -1,9 +1,12 @@
 // The drill page.
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, dirname } from "node:path";
 import type { Page } from "@playwright/test";
 import type { FindingView } from "../src/generated";
 import {
+  choose,
   click,
   downloaded,
   drop,
@@ -111,3 +114,76 @@ test("the report names fields instead of flags, and its fixes can be applied", a
   await click(page, "Run the drill");
   await expect(page.locator(".cm-error-line")).toHaveText("image: a: b");
 });
+
+const WEB = 'services:\n  web:\n    image: nginx:1.27\n    ports: ["8080:80"]\n';
+
+function write(name: string, text: string): string {
+  const path = test.info().outputPath(name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+  return path;
+}
+
+async function openWithOneSeed(page: Page): Promise<void> {
+  await page.goto("#drill");
+  await page.getByText("Options").click();
+  await page.getByLabel("Seeds per experiment").selectOption("1");
+}
+
+test("a stack's text keeps its own name, in a report and after an undo", async ({ page }) => {
+  await openWithOneSeed(page);
+  const editor = page.getByRole("textbox", { name: "Stack file" });
+  await choose(page, "stack.yml", WEB);
+  await click(page, "Run the drill");
+  await page.locator("#verdict").waitFor();
+  await choose(page, "other.yml", WEB.replace("web:", "other:"));
+  await expect(editor).toContainText("other:");
+  await expect(page.locator(".drill-output .warning")).toContainText("stack.yml");
+  await keepScreenshot(page, "outdated");
+  const fixed = await downloaded(page, () => click(page, "Download the fixed file"));
+  expect([basename(fixed), readFileSync(fixed, "utf8").includes("  web:")]).toEqual(["stack.yml", true]);
+  await editor.press("Control+z");
+  await expect(page.locator("#drill-file")).toHaveText("stack.yml");
+  await editor.press("Control+y");
+  await expect(page.locator("#drill-file")).toHaveText("other.yml");
+});
+
+for (const form of ["files", "a folder"]) {
+  test(`env files that came as ${form} stay when the edited stack is dropped alone`, async ({ page }) => {
+    await openWithOneSeed(page);
+    const stack = `${WEB}    env_file: [web.env, config/more.env]\n`;
+    const files = [
+      write("shop/stack.yml", stack),
+      write("shop/web.env", "A=1\n"),
+      write("shop/config/more.env", "B=2\n"),
+    ];
+    await drop(page, ...(form === "files" ? files : [test.info().outputPath("shop")]));
+    await expect(page.locator(".drill-options summary")).toContainText("web.env");
+    await choose(page, "stack.yml", `${stack}# edited\n`);
+    await expect(page.locator(".cm-content")).toContainText("# edited");
+    await click(page, "Run the drill");
+    await expect(page.locator("#verdict")).toBeVisible();
+  });
+}
+
+for (const [form, mark] of [
+  ["CRLF", ""],
+  ["CRLF and a byte order mark", "\ufeff"],
+]) {
+  test(`the patch and the fixed file of a stack with ${form} match its bytes`, async ({ page }) => {
+    await openWithOneSeed(page);
+    const file = write("project/stack.yml", mark + WEB.replaceAll("\n", "\r\n"));
+    await drop(page, file);
+    await click(page, "Run the drill");
+    const patch = await downloaded(page, () => click(page, "Download the fixes as a patch"));
+    const fixed = readFileSync(await downloaded(page, () => click(page, "Download the fixed file")), "utf8");
+    execFileSync("git", ["init", "--quiet"], { cwd: dirname(file) });
+    execFileSync("git", ["apply", "--whitespace=nowarn", patch], { cwd: dirname(file) });
+    expect(fixed).toBe(readFileSync(file, "utf8"));
+    expect(fixed).not.toMatch(/[^\r]\n/);
+
+    await replaceText(page.getByRole("textbox", { name: "Stack file" }), "# one\n# two\n");
+    const edited = await downloaded(page, () => click(page, "Download this file"));
+    expect(readFileSync(edited, "utf8")).toBe(`${mark}# one\r\n# two\r\n`);
+  });
+}

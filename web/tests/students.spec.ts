@@ -6,19 +6,25 @@ import { panel, press } from "./student";
 import {
   choose,
   click,
+  continueAs,
   downloaded,
   expect,
   expectNoViolations,
+  identify,
   inRepository,
+  keepScreenshot,
   paused,
   prompt,
   run,
   screen,
+  shareLink,
   test,
   tool,
 } from "./support";
 
-const STUDENTS = ["s1", "s2", "s3"];
+/** The third student has no id, and presses only Enter, Back, Forward and reload. */
+const STUDENTS = ["s1", "s2"];
+const MOVES = ["goBack", "goBack", "goForward", "reload"] as const;
 const SEEDS = process.env.SWARMLAB_TEST_ALL ? [1, 2, 3] : [1];
 
 async function useCourse(page: Page) {
@@ -85,47 +91,105 @@ const storedLabs = (page: Page) =>
     ),
   );
 
-test("Next lesson follows the open attempt, and a new visit asks who is there", async ({ page }) => {
+const labsOf = async (page: Page, student: string): Promise<string[]> =>
+  (await storedLabs(page)).filter((text) => text.includes(`lesson: student ${student}`)).sort();
+
+/** Every stored value that has a student's attempt, progress or history. */
+const workOfStudents = (page: Page): Promise<[string, string][]> =>
+  page.evaluate(() =>
+    Object.entries(localStorage)
+      .filter(([key, value]) => /:progress:.*:s\d$|:history-/.test(key) || value.includes("lesson: student s"))
+      .sort(),
+  );
+
+test("a new visit offers nothing of the last student's until their id is typed", async ({ page }) => {
   await useCourse(page);
   const first = await visit(page, "#lesson=1", "s1");
   await finish(first);
-  await expect(panel(first)).toContainText("10 of 10");
+  await replacing(first, () => next(first).click());
+  expect(await arrive(first, "")).toBe(false);
+  await prompt(first).focus();
+  await run(first, "echo by-s1");
   await first.close();
 
-  const second = await page.context().newPage();
-  await second.goto("#lesson=2");
-  await expect(dialog(second)).toContainText("s1");
-  await expectNoViolations(second);
-  await arrive(second, "s2");
-  await prompt(second).focus();
-  await run(second, "echo by-s2");
-  await home(second);
-  await expect(second.locator("#saved li")).toHaveCount(1);
-  await expect(second.locator("#lessons .done")).toHaveCount(0);
-  await second.locator(".other-student summary", { hasText: "s1" }).click();
-  await expectNoViolations(second);
-  second.once("dialog", (question) => {
-    expect(question.message()).toContain("s1");
-    return question.dismiss();
-  });
-  await second.locator(".other-student").getByRole("button", { name: "Delete" }).click();
-  await second.locator(".other-student a").click();
-  await paused(second);
-  await expect(second.getByRole("alert")).toContainText("s1");
-  await replacing(second, () => next(second).click());
-  expect(await arrive(second, "")).toBe(false);
-  await expect(idOnScreen(second)).toHaveText("s1");
-  await expect(screen(second)).not.toContainText("by-s2");
+  await page.reload();
+  await page.locator(".other-student summary", { hasText: "s1" }).click();
+  await page.locator("#lessons").waitFor();
+  await expect(page.locator("#resume, #lessons .done, #saved li, .other-student a")).toHaveCount(0);
+  await expect(page.getByRole("button", { name: /Download|Delete/ })).toHaveCount(0);
+  await expectNoViolations(page);
+  await keepScreenshot(page, "folded");
 
-  // Escape is no answer.
+  // Escape is no answer, and Enter alone gives no id.
   await page.goto("#lesson=2");
   await dialog(page).waitFor();
+  await expectNoViolations(page);
   await page.keyboard.press("Escape");
-  await page.locator("#lessons .done").click();
-  await dialog(page).waitFor();
-  await page.keyboard.press("Enter");
+  await page.locator("#lessons a").nth(1).click();
+  await arrive(page, "");
+  await expect(idOnScreen(page)).toHaveText("No student id");
+  await expect(screen(page)).not.toContainText("by-s1");
+
+  await home(page);
+  await identify(page, "S1");
+  await expect(page.locator("#new-id")).toContainText("S1");
+  await page.locator(".other-student summary", { hasText: "s1" }).click();
+  await keepScreenshot(page, "mistyped");
+  await click(page, "Type your id");
+  await continueAs(page, "s1");
+  await expect(page.locator("#lessons .done")).toHaveCount(1);
+  await page.locator("#resume").click();
+  await expect(screen(page)).toContainText("by-s1");
+});
+
+test("Back and a reload ask for the id of the earlier student", async ({ page }) => {
+  await useCourse(page);
+  const tab = await visit(page, "#lesson=2", "s1");
+  await prompt(tab).focus();
+  await run(tab, "echo by-s1");
+  const link = await shareLink(tab);
+  await click(tab, "Close");
+  const before = await labsOf(tab, "s1");
+  for (const address of [undefined, link]) {
+    if (address) await replacing(tab, () => tab.goto(address));
+    await expect(idOnScreen(tab)).toHaveText("s1");
+    await paused(tab);
+    await idOnScreen(tab).click();
+    await continueAs(tab, "s2");
+    await expect(idOnScreen(tab)).toHaveText("s2");
+    await tab.goBack();
+    await dialog(tab).waitFor();
+    await tab.reload();
+    await expect(dialog(tab)).toContainText("s1");
+    await keepScreenshot(tab, "asked");
+    await continueAs(tab, "s2");
+    if (address) await tab.locator("#lessons a").nth(1).click();
+    await paused(tab);
+    await prompt(tab).focus();
+    await run(tab, "echo by-s2");
+    await home(tab);
+    await expect(tab.getByRole("button", { name: "Student: s2" })).toBeVisible();
+    expect(await labsOf(tab, "s1")).toEqual(before);
+    await tab.goto("#lesson=1");
+    await paused(tab);
+  }
+});
+
+test("a file brings its id, and a tab that is returned to forgets it", async ({ page }) => {
+  await useCourse(page);
+  const first = await visit(page, "#lesson=1", "s1");
+  await finish(first);
+  const file = await downloaded(first, () => tool(first, "Download"));
+  await choose(page, "mine.rec", readFileSync(file));
+  await paused(page);
+  await replacing(page, () => next(page).click());
+  expect(await arrive(page, "")).toBe(false);
   await expect(idOnScreen(page)).toHaveText("s1");
-  await expect(page.locator("#lab")).toContainText("finished this before");
+
+  await page.goto("about:blank");
+  await page.goBack();
+  expect(await arrive(page, "")).toBe(true);
+  await expect(idOnScreen(page)).toHaveText("No student id");
 });
 
 test("a sandbox offers only the commands of the student who is there", async ({ page }) => {
@@ -183,7 +247,7 @@ for (const seed of SEEDS) {
   test(`three students take turns, with seed ${seed}`, async ({ page }) => {
     test.setTimeout(600_000);
     let state = seed;
-    const draw = <Item>(items: Item[]) => {
+    const draw = <Item>(items: readonly Item[]) => {
       state = (state * 48_271) % 0x7fff_ffff;
       return items[(state >> 4) % items.length] as Item;
     };
@@ -234,13 +298,53 @@ for (const seed of SEEDS) {
         if (earlier) await replacing(tab, () => choose(tab, "earlier.rec", earlier));
       },
     };
+    /** Answers a question with Enter, and presses it in the lesson that opens. */
+    const pressEnter = async (tab: Page): Promise<void> => {
+      if (new URL(tab.url()).hash) {
+        await arrive(tab, "");
+        await expect(idOnScreen(tab)).toHaveText("No student id");
+        await prompt(tab).press("Enter");
+        await paused(tab);
+      } else {
+        await tab.locator("#lessons").waitFor();
+        await expect(tab.locator("#saved")).not.toContainText(/· s\d/);
+      }
+      await expect(tab.locator(".shell")).not.toContainText("by-s");
+    };
+    /** Takes over a tab whose history is the last student's, and then opens a new one. */
+    const takeTurnWithoutId = async (tab: Page): Promise<void> => {
+      const address = tab.url();
+      await idOnScreen(tab).click();
+      await dialog(tab).waitFor();
+      await replacing(tab, () => tab.keyboard.press("Enter"));
+      await pressEnter(tab);
+      const before = await workOfStudents(tab);
+      for (const move of ["goBack", "reload", draw(MOVES), draw(MOVES), draw(MOVES)] as const) {
+        const { canGoBack, canGoForward } = await tab.evaluate(() => ({
+          canGoBack: navigation.canGoBack,
+          canGoForward: navigation.canGoForward,
+        }));
+        if ((move === "goBack" && !canGoBack) || (move === "goForward" && !canGoForward)) continue;
+        await test.step(`no id: ${move}`, async () => {
+          const [old] = await tab.locator("#lab").elementHandles();
+          await tab[move]();
+          if (move !== "reload") await old?.waitForElementState("hidden");
+          await pressEnter(tab);
+        });
+      }
+      const other = await page.context().newPage();
+      await other.goto(address);
+      await pressEnter(other);
+      expect(await workOfStudents(other)).toEqual(before);
+      await other.close();
+    };
     for (let turn = 0; turn < 6; turn++) {
       const student = STUDENTS[turn] ?? draw(STUDENTS);
       const tab = await page.context().newPage();
       tab.on("dialog", (confirmation) => confirmation.accept());
       await tab.goto("");
       await tab.locator("#lessons").waitFor();
-      // The start page still shows the last student's work.
+      // The start page may offer the attempts that have no id.
       const entry = tab.locator(draw(["#lessons a", "#resume, #lessons a", "#saved a, #lessons a"]));
       await entry.first().click();
       expect(await arrive(tab, student)).toBe(true);
@@ -253,6 +357,7 @@ for (const seed of SEEDS) {
           await check(tab, student);
         });
       }
+      await takeTurnWithoutId(tab);
       await tab.close();
     }
     const saved = new Set<string>();

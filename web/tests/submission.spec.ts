@@ -5,11 +5,11 @@ import { basename } from "node:path";
 import type { Page } from "@playwright/test";
 import {
   click,
-  continueAs,
   downloaded,
   expect,
   expectNoViolations,
   gradeOf,
+  identify,
   keepScreenshot,
   openSandbox,
   PHONE,
@@ -55,8 +55,7 @@ test.describe("with a pass and a worse branch", () => {
   test.use({ viewport: SMALL_LAPTOP });
   test.beforeEach(async ({ page }) => {
     await restoreStorage(page, "f45fd38");
-    await click(page, "Student: s1");
-    await continueAs(page, "s1");
+    await identify(page, "s1");
   });
 
   test("Download, save and the start page all hand in the pass", async ({ page }) => {
@@ -127,7 +126,7 @@ test.describe("with a pass and a worse branch", () => {
     expect(gradeOf(await download(page))).toMatchObject({ student: "s2", points: "0" });
     await home(page);
     await expect(attempt(page)).toHaveCount(1);
-    await expect(page.locator(".other-student")).toContainText("Scheduling and scaling");
+    await expect(page.locator(".other-student")).toContainText("s1");
   });
 
   test("the versions of an attempt share a row, and each can be opened or deleted", async ({ page }) => {
@@ -191,6 +190,7 @@ test.describe("without the simulator", () => {
   test("saved work can still be downloaded", async ({ page, context }) => {
     await context.route("**/*.wasm.bin", (route) => route.fulfill({ body: "" }));
     await restoreStorage(page, "f45fd38");
+    await identify(page, "s1");
     const button = page.locator("#saved li", { hasText: "Passed" }).getByRole("button", { name: "Download" });
     expect(gradeOf(await downloaded(page, () => button.click()))).toMatchObject(BEST);
   });

@@ -70,10 +70,18 @@ export const prompt = (page: Page) => page.locator("#prompt");
 export const shows = (page: Page, text: string | RegExp) => expect(screen(page)).toContainText(text);
 export const click = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).click();
 
-/** Accepts the id that a new visit suggests. */
+/** Answers the question for the student's id. */
 export async function continueAs(page: Page, student: string) {
-  await expect(page.getByRole("textbox", { name: "Student id" })).toHaveValue(student);
+  await expect(page.getByRole("textbox", { name: "Student id" })).toHaveValue("");
+  await page.keyboard.insertText(student);
   await click(page, "Continue");
+}
+
+/** Types an id on a start page that has a student's saved work. */
+export async function identify(page: Page, student: string) {
+  await click(page, "Continue with your student id");
+  await continueAs(page, student);
+  await expect(page.getByRole("button", { name: "Continue with your student id" })).toHaveCount(0);
 }
 
 /** Clicks a button of the toolbar, which is in a menu on a narrow screen. */

@@ -32,7 +32,9 @@ export function SeedsDialog({ lab }: { lab: Lab }) {
       )}
       <div class="buttons">
         <Submit value={"running" in progress ? "cancel" : "close"} primary />
-        {isFinished && file && <Button icon="download" label={file[0]} onClick={() => download(...file)} />}
+        {isFinished && file && (
+          <Button icon="download" label={file[0]} onClick={() => download(lab.simulator, ...file)} />
+        )}
       </div>
     </Dialog>
   );

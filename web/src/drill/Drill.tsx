@@ -4,6 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { App } from "../app";
 import { t } from "../messages";
 import { Problem } from "../protocol";
+import { download } from "../transfer";
 import { Button } from "../ui/Button";
 import { CodeEditor } from "../ui/CodeEditor";
 import type { Code } from "../ui/code";
@@ -12,6 +13,7 @@ import { Linked } from "../ui/Linked";
 import { Prose } from "../ui/Prose";
 import type { DrillJob } from "./job";
 import { ReportView } from "./Report";
+import { forEditor } from "./text";
 
 const EXAMPLE = `services:
   web:
@@ -36,7 +38,7 @@ export function Drill({ app }: { app: App }) {
   const result = outcome?.result;
   const isCurrent = outcome?.input === job.input;
   const error = (isCurrent && result instanceof Problem && result.source) || undefined;
-  useEffect(() => code.current?.replace(job.text.value), [source]);
+  useEffect(() => code.current?.replace(forEditor(job.text.value)), [source]);
 
   return (
     <main id="drill">
@@ -60,7 +62,7 @@ export function Drill({ app }: { app: App }) {
                 class="quiet compact"
                 icon="download"
                 label={t("drill_download")}
-                onClick={() => job.download(job.text.value, job.steps)}
+                onClick={() => job.download(source.path, job.text.value, job.steps)}
               />
             )}
             {running ? (
@@ -76,13 +78,13 @@ export function Drill({ app }: { app: App }) {
             )}
           </div>
           <CodeEditor
-            text={job.text.value}
+            text={forEditor(job.text.value)}
             label={t("drill_file")}
             placeholder={t("drill_placeholder")}
             yaml
             error={error}
             onReady={(ready) => (code.current = ready)}
-            onChange={(text) => (job.text.value = text)}
+            onChange={(text) => job.edit(text)}
           />
         </div>
         <Options job={job} />
@@ -105,14 +107,16 @@ export function Drill({ app }: { app: App }) {
             )}
           </div>
         ) : (
+          outcome &&
           result && (
             <>
-              {!isCurrent && <p class="warning">{t("drill_outdated")}</p>}
+              {!isCurrent && <p class="warning">{t("drill_outdated", { path: outcome.path })}</p>}
               <ReportView
                 result={result}
-                steps={job.steps}
+                steps={outcome.steps}
                 onFix={isCurrent ? (text, steps) => job.applyFixes(text, steps) : undefined}
-                onDownload={(text, steps) => job.download(text, steps)}
+                onDownloadFixed={(text, steps) => job.download(outcome.path, text, steps)}
+                onDownload={(name, text) => download(job.simulator, name, text)}
                 onLine={(line) => code.current?.goTo(line)}
                 onShow={(finding) => app.run(() => app.showFinding(result, finding))}
               />

@@ -2,7 +2,6 @@
 
 import type { DrillResult, FindingView } from "../generated";
 import { t } from "../messages";
-import { download } from "../transfer";
 import { Button } from "../ui/Button";
 import { Icon } from "../ui/Icon";
 import { Prose } from "../ui/Prose";
@@ -17,12 +16,20 @@ interface Props extends Actions {
   result: DrillResult;
   /** Missing once the file has been edited, because the fixed text would discard those edits. */
   onFix?(text: string, steps: string[]): void;
-  onDownload(text: string, steps: string[]): void;
+  onDownloadFixed(text: string, steps: string[]): void;
+  onDownload(name: string, text: string): void;
   /** The commands that the fixes which are already in the file need. */
   steps: string[];
 }
 
-export function ReportView({ result: { report, json, patch }, steps, onFix, onDownload, ...actions }: Props) {
+export function ReportView({
+  result: { report, json, patch },
+  steps,
+  onFix,
+  onDownloadFixed,
+  onDownload,
+  ...actions
+}: Props) {
   const { fixed } = report;
   const prerequisites = [...new Set([...steps, ...report.prerequisites])];
   const tone = !report.passed ? "failure" : report.groups.length || report.meaning ? "hint" : "success";
@@ -45,9 +52,11 @@ export function ReportView({ result: { report, json, patch }, steps, onFix, onDo
       </div>
       <div class="buttons">
         {fixed && onFix && <Button icon="check" label={t("drill_apply")} onClick={() => onFix(fixed, prerequisites)} />}
-        {fixed && <Button icon="download" label={t("drill_fixed")} onClick={() => onDownload(fixed, prerequisites)} />}
-        {patch && <Button icon="download" label={t("drill_patch")} onClick={() => download("drill.patch", patch)} />}
-        <Button icon="download" label={t("drill_json")} onClick={() => download("drill.json", json)} />
+        {fixed && (
+          <Button icon="download" label={t("drill_fixed")} onClick={() => onDownloadFixed(fixed, prerequisites)} />
+        )}
+        {patch && <Button icon="download" label={t("drill_patch")} onClick={() => onDownload("drill.patch", patch)} />}
+        <Button icon="download" label={t("drill_json")} onClick={() => onDownload("drill.json", json)} />
       </div>
       {prerequisites.length > 0 && (
         <div class="prerequisites">

@@ -9,6 +9,7 @@ import { notify } from "../notices";
 import { type Files, Problem } from "../protocol";
 import { Simulator } from "../simulator";
 import { download } from "../transfer";
+import { forEditor, inFormOf, withMarkOf } from "./text";
 
 /** A stack, and the files that came with it. */
 interface Draft {
@@ -17,9 +18,18 @@ interface Draft {
   files: Files;
 }
 
+/** The result of a drill, and what it was given. */
+interface Outcome {
+  input: string;
+  path: string;
+  steps: string[];
+  result: DrillResult | Problem;
+}
+
 export class DrillJob {
   /** The file that was last put into the editor. */
   readonly source = signal({ path: "stack.yml" });
+  /** With the line ends of its file. */
   readonly text = signal("");
   /** The files that the stack may refer to, in Base64. */
   readonly files = signal<Files>({});
@@ -36,8 +46,7 @@ export class DrillJob {
   /** Names of services, separated by spaces or commas. */
   readonly standIns = signal("");
   readonly running = signal(false);
-  /** The outcome of the last drill, and its input. */
-  readonly outcome = signal<{ input: string; result: DrillResult | Problem } | undefined>(undefined);
+  readonly outcome = signal<Outcome | undefined>(undefined);
   /** A worker of its own, so that cancelling loses nothing else. */
   readonly simulator = new Simulator();
 
@@ -45,6 +54,8 @@ export class DrillJob {
   private loaded = "";
   /** The files that were dropped without a stack since then. They may belong to the next one. */
   private loose: Files = {};
+  /** Each stack that has left the editor, by its text there. */
+  private readonly left = new Map<string, Draft>();
 
   /** Whether a reload would lose something that was typed. */
   get hasUnsavedText() {
@@ -77,15 +88,32 @@ export class DrillJob {
     this.loaded = text;
   }
 
+  /** Takes the editor's text. If an undo or a redo has brought back another stack, its name and its files return too. */
+  edit(text: string): void {
+    const earlier = this.left.get(text);
+    if (earlier && earlier.path !== this.source.value.path) {
+      this.show(earlier);
+      return;
+    }
+    const original = this.text.value.includes("\n") ? this.text.value : this.loaded;
+    this.text.value = inFormOf(original, text);
+  }
+
   /** Brings back the text that was last replaced. What has been typed since takes its turn after the others. */
   restore(): void {
     const others = [...this.replaced.value];
     const draft = others.pop();
     if (!draft) return;
     this.replaced.value = this.isTyped && this.text.value !== draft.text ? [this.draft, ...others] : others;
-    this.text.value = draft.text;
-    this.files.value = draft.files;
-    this.source.value = { path: draft.path };
+    this.show(draft);
+  }
+
+  private show({ path, text, files }: Draft): void {
+    if (this.text.value) this.left.set(forEditor(this.text.value), this.draft);
+    this.left.delete(forEditor(text));
+    this.text.value = text;
+    this.files.value = files;
+    this.source.value = { path };
   }
 
   private get draft(): Draft {
@@ -94,8 +122,7 @@ export class DrillJob {
 
   private replaceText(path: string, text: string): void {
     if (this.isTyped && this.text.value !== text) this.replaced.value = [...this.replaced.value, this.draft];
-    this.text.value = text;
-    this.source.value = { path };
+    this.show({ path, text, files: this.files.value });
   }
 
   /** Replaces the editor's text with one that exists nowhere else, and tests that. */
@@ -114,20 +141,27 @@ export class DrillJob {
     // A YAML file without services that arrives later is a configuration file of the stack.
     const isNew = stack && (!this.text.value || /^services:/m.test(stack.text));
     const others = Object.entries({ ...files, ...withheld }).filter(([path]) => !isNew || path !== stack.path);
-    if (isNew) this.setStack(stack.path, stack.text);
-    this.files.value = { ...(isNew ? this.loose : this.files.value), ...Object.fromEntries(others) };
+    let earlier = this.files.value;
+    if (isNew) {
+      // A folder is a whole project. A stack without one may be an edited copy, which still needs the earlier files.
+      earlier = stack.path.includes("/") ? this.loose : besideStack(earlier, this.source.value.path);
+      this.setStack(stack.path, withMarkOf(files[stack.path] ?? "", stack.text));
+    }
+    this.files.value = { ...earlier, ...Object.fromEntries(others) };
     this.loose = isNew ? {} : { ...this.loose, ...Object.fromEntries(others) };
   }
 
-  /** Downloads a text under the stack's name, after the commands that it needs as a comment. */
-  download(text: string, steps: string[]): void {
+  /** Downloads a text under the name of its stack, after the commands that it needs as a comment. */
+  download(path: string, text: string, steps: string[]): void {
     const comment = steps.length ? [t("drill_prerequisites"), ...steps.map((step) => `  ${step}`)] : [];
-    download(this.source.value.path.replace(/.*\//, ""), comment.map((line) => `# ${line}\n`).join("") + text);
+    const commented = comment.map((line) => `# ${line}\n`).join("") + forEditor(text);
+    download(this.simulator, path.replace(/.*\//, ""), inFormOf(text, commented));
   }
 
   async run() {
     if (this.running.value) return;
-    const [{ path }, input] = [this.source.value, this.input];
+    const { input, steps } = this;
+    const { path } = this.source.value;
     const files = { ...this.files.value, [path]: toBase64(new TextEncoder().encode(this.text.value)) };
     this.running.value = true;
     this.outcome.value = undefined;
@@ -136,7 +170,7 @@ export class DrillJob {
     );
     // WebAssembly memory never shrinks.
     this.simulator.stop();
-    this.outcome.value = { input, result };
+    this.outcome.value = { input, path, steps, result };
     this.running.value = false;
   }
 
@@ -151,6 +185,18 @@ export class DrillJob {
       standIns: this.standIns.value.split(/[\s,]+/).filter(Boolean),
     });
   }
+}
+
+/** Renames files as if the stack at `stackPath` had been dropped without its folders. The nearest file gets a shared name. */
+function besideStack(files: Files, stackPath: string): Files {
+  let moved = Object.entries(files);
+  for (const folder of stackPath.split("/").slice(0, -1)) {
+    const prefix = `${folder}/`;
+    const outside = moved.filter(([path]) => !path.startsWith(prefix));
+    const inside = moved.filter(([path]) => path.startsWith(prefix));
+    moved = [...outside, ...inside.map(([path, content]): [string, string] => [path.slice(prefix.length), content])];
+  }
+  return Object.fromEntries(moved);
 }
 
 function nodeCount(text: string) {

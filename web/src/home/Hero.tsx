@@ -6,6 +6,7 @@ import type { Diagram, HostCard, TaskChip, TaskStatus } from "../generated";
 import { formatLink } from "../link";
 import { t } from "../messages";
 import type { SavedLab } from "../storage";
+import { Button } from "../ui/Button";
 import { Icon } from "../ui/Icon";
 
 const SIZE = { width: 470, height: 280 };
@@ -60,13 +61,20 @@ const SCENE: Diagram = {
   },
 };
 
-/** `unfinished` is the attempt that a returning student is offered first. */
-export const Hero = ({ unfinished }: { unfinished: SavedLab | undefined }) => (
+interface Props {
+  /** The attempt that a returning student is offered first. */
+  unfinished: SavedLab | undefined;
+  /** Set while saved work waits for its student's id. */
+  onIdentify?(): void;
+}
+
+export const Hero = ({ unfinished, onIdentify }: Props) => (
   <section class="hero">
     <div>
       <h1>{t("headline")}</h1>
       <p>{t("introduction")}</p>
       <div class="hero-actions">
+        {onIdentify && <Button icon="student" label={t("resume_with_id")} onClick={onIdentify} />}
         {unfinished && (
           <a class="button primary" id="resume" href={formatLink({ lab: unfinished.id })}>
             <Icon name="course" />

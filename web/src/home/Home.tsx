@@ -33,10 +33,14 @@ export function Home({ app }: { app: App }) {
     return () => removeEventListener("storage", reload);
   }, [app]);
   const progress = progressIn(app.savedWork.value.rows, student());
+  const awaitsId = !student() && app.savedWork.value.rows.some((row) => row.student);
   const first = (state: string) => catalogue?.lessons.find(({ id }) => progress(id) === state)?.id;
   return (
     <main id="home">
-      <Hero unfinished={unfinishedIn(app.savedWork.value.rows, student())} />
+      <Hero
+        unfinished={unfinishedIn(app.savedWork.value.rows, student())}
+        onIdentify={awaitsId ? () => app.run(() => app.identify()) : undefined}
+      />
       <nav class="cards">
         <Card name="course" icon="course" href={formatLink({ lesson: first("started") ?? first("new") ?? "1" })} />
         <Card name="incident" icon="alert" href="#lesson=incident-1" />

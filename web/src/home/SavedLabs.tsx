@@ -1,5 +1,5 @@
-// The saved labs on the start page: one row for a lab or an attempt, and one for each damaged entry. The attempts of
-// other students are folded away under their ids.
+// The saved labs on the start page: one row for a lab or an attempt, and one for each damaged entry. Of other
+// students, it shows only the ids.
 
 import type { App } from "../app";
 import type { SavedRow } from "../generated";
@@ -8,7 +8,7 @@ import { language, t } from "../messages";
 import { mayBeEvicted } from "../persistence";
 import { deleteLab, isStored, labText, type SavedLab, savedLab, unreadableLabs } from "../storage";
 import { student } from "../student";
-import { downloadChecked } from "../transfer";
+import { download } from "../transfer";
 import { Button } from "../ui/Button";
 import { Caption } from "./Caption";
 
@@ -16,36 +16,52 @@ export function SavedLabs({ app }: { app: App }) {
   const { rows, damaged } = app.savedWork.value;
   const damagedIds = [...new Set([...damaged, ...unreadableLabs()])];
   if (!rows.length && !damagedIds.length) return null;
+  const owners = [...rows.map((row) => row.student), ...damagedIds.map(ownerOfDamaged)];
+  const classmates = [...new Set(owners.filter(isClassmate))].sort();
   const isOwn = (row: SavedRow): boolean => row.student === student() || !savedLab(row.best)?.lesson;
-  const others = rows.filter((row) => !isOwn(row));
-  const ids = [...new Set(others.map((row) => row.student))].sort();
+  const withoutId = rows.filter((row) => !isOwn(row) && !row.student);
+  const isNewId = student() !== "" && classmates.length > 0 && !owners.includes(student());
   return (
     <section>
       <h2>{t("saved_labs")}</h2>
       {mayBeEvicted.value && <p class="eviction">{t("eviction")}</p>}
+      {isNewId && <p id="new-id">{t("saved_new_id", { id: student() })}</p>}
       <ul id="saved" class="tiles">
-        {damagedIds.map((id) => (
-          <Damaged key={id} app={app} id={id} />
-        ))}
+        {damagedIds
+          .filter((id) => !isClassmate(ownerOfDamaged(id)))
+          .map((id) => (
+            <Damaged key={id} app={app} id={id} />
+          ))}
         {rows.filter(isOwn).map((row) => (
           <Row key={row.best} app={app} row={row} />
         ))}
       </ul>
-      {ids.map((id) => (
-        <details key={id} class="other-student">
-          <summary>{id ? t("saved_of_student", { id }) : t("saved_without_id")}</summary>
+      {withoutId.length > 0 && (
+        <details class="other-student">
+          <summary>{t("saved_without_id")}</summary>
           <ul class="tiles">
-            {others
-              .filter((row) => row.student === id)
-              .map((row) => (
-                <Row key={row.best} app={app} row={row} />
-              ))}
+            {withoutId.map((row) => (
+              <Row key={row.best} app={app} row={row} />
+            ))}
           </ul>
+        </details>
+      )}
+      {classmates.map((id) => (
+        <details key={id} class="other-student">
+          <summary>{t("saved_of_student", { id })}</summary>
+          <p>
+            {t("saved_needs_id", { count: owners.filter((owner) => owner === id).length })}
+            <Button label={t("student_type")} onClick={() => app.run(() => app.identify())} />
+          </p>
         </details>
       ))}
     </section>
   );
 }
+
+const isClassmate = (owner: string): boolean => owner !== "" && owner !== student();
+
+const ownerOfDamaged = (id: string): string => savedLab(id)?.student ?? "";
 
 /** Shows and opens the best version. The others are folded below it. */
 function Row({ app, row }: { app: App; row: SavedRow }) {
@@ -55,7 +71,6 @@ function Row({ app, row }: { app: App; row: SavedRow }) {
   const others = versions.filter((version) => version !== best);
   const title =
     best.forkedAt && !best.lesson ? t("saved_branch", { title: best.title, time: best.forkedAt }) : best.title;
-  const whose = row.student ? `${t("delete_of_student", { id: row.student })} ` : "";
   const question = t(others.length ? "delete_versions_confirm" : "delete_confirm", { title, count: versions.length });
   const practice = row.isPractice ? ` · ${t("student_practising", { id: row.student })}` : "";
   return (
@@ -64,14 +79,14 @@ function Row({ app, row }: { app: App; row: SavedRow }) {
         <Caption title={title} note={describe(best) + practice} />
       </a>
       <Button class="quiet" label={t("download")} onClick={() => app.run(() => app.downloadSaved(best))} />
-      <Delete app={app} ids={row.versions} question={whose + question} />
+      <Delete app={app} ids={row.versions} question={question} />
       {others.length > 0 && (
         <details>
           <summary>{t("saved_versions", { count: others.length })}</summary>
           {others.map((version) => (
             <div key={version.id}>
               <a href={formatLink({ lab: version.id })}>{describe(version, "medium")}</a>
-              <Delete app={app} ids={[version.id]} question={whose + t("delete_version_confirm", { title })} />
+              <Delete app={app} ids={[version.id]} question={t("delete_version_confirm", { title })} />
             </div>
           ))}
         </details>
@@ -92,7 +107,7 @@ function Damaged({ app, id }: { app: App; id: string }) {
       <Button
         class="quiet"
         label={t("download")}
-        onClick={() => downloadChecked(app.simulator, `damaged-${id}.txt`, lab?.recording ?? labText(id) ?? "")}
+        onClick={() => download(app.simulator, `damaged-${id}.txt`, lab?.recording ?? labText(id) ?? "")}
       />
       <Delete app={app} ids={[id]} question={t("delete_confirm", { title })} />
     </li>

@@ -21,7 +21,8 @@ export function Editor({ lab, view }: { lab: Lab; view: EditorView }) {
   useAnnouncement(view.message ?? "");
 
   const save = (close: boolean) => code.current && lab.send({ save: { text: code.current.text, close } });
-  const downloadText = (): void => download(view.path.replace(/.*\//, ""), code.current?.text ?? view.text);
+  const downloadText = (): void =>
+    download(lab.simulator, view.path.replace(/.*\//, ""), code.current?.text ?? view.text);
   // The texts differ until the simulator has answered, or if it refuses the text as too large.
   const exit = () => (view.modified || code.current?.text !== view.text ? setAsking(true) : lab.send("closeEditor"));
   const onAnswer = (answer: string) => {

@@ -28,7 +28,7 @@ import type { Simulator } from "../simulator";
 import { Narrator, spokenDraft } from "../speech/narrator";
 import { addToHistory, applyWrites, isStored, storeItems } from "../storage";
 import { downloadSubmission } from "../submission";
-import { copy, downloadChecked, downloadRecording } from "../transfer";
+import { copy, download, downloadRecording } from "../transfer";
 
 const FRAME_MS = 50;
 /** A longer gap, as in a background tab, is not made up for. */
@@ -180,7 +180,7 @@ export class Lab {
     if (update.history.length || isOneOf(input, OTHER_WORK)) this.hasOwnWork = true;
     if (update.history.length) addToHistory(this.historyKey, update.history);
     if (update.history.length || update.saved.isWork) UPLOAD_NOTICES.forEach(dismiss);
-    for (const [name, text] of update.downloads) downloadChecked(this.simulator, name, text);
+    for (const [name, text] of update.downloads) download(this.simulator, name, text);
     const stored = this.store(update.saved);
     if (!this.active) return stored;
     for (const name of update.submissions) this.download(name).catch(report);
@@ -269,7 +269,7 @@ export class Lab {
   }
 
   /** Stores what changes without a command: the time and the position. Only watching a lab never makes a copy of it. */
-  private async checkpoint() {
+  async checkpoint() {
     clearTimeout(this.checkpointTimer);
     this.checkpointTimer = undefined;
     if (!this.active) return;

@@ -35,22 +35,19 @@ export const Submit = ({ value, primary }: { value: string; primary?: boolean })
   </button>
 );
 
-export function StudentDialog({ suggested, answer }: StudentQuestion) {
+/** The field starts empty, so that Enter alone never chooses an id. */
+export function StudentDialog({ owner, answer }: StudentQuestion) {
   const field = useRef<HTMLInputElement>(null);
   const answers: Record<string, () => string | undefined> = {
     continue: () => field.current?.value.trim(),
     student_skip: () => "",
   };
-  // Typing replaces the suggestion.
-  useLayoutEffect(() => field.current?.select(), []);
-  const title = suggested ? t("student_continue", { id: suggested }) : t("student_id");
   return (
-    <Dialog title={title} onClose={(button) => answer(answers[button]?.())}>
-      <p>{t(suggested ? "student_continue_about" : "student_about")}</p>
+    <Dialog title={t("student_id")} onClose={(button) => answer(answers[button]?.())}>
+      <p>{owner ? t("student_owner_about", { id: owner }) : t("student_about")}</p>
       <input
         ref={field}
         aria-label={t("student_id")}
-        defaultValue={suggested}
         maxLength={64}
         autocomplete="off"
         autocapitalize="off"
