@@ -1,5 +1,8 @@
 //! Checks the Fluent catalogues in `locales/` and generates the tables that `src/i18n.rs` includes.
 
+#[path = "build/wording.rs"]
+mod wording;
+
 use fluent_syntax::ast::{Entry, Expression, InlineExpression, Pattern, PatternElement};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -62,6 +65,7 @@ fn main() {
     code += "}\n";
     let out = PathBuf::from(std::env::var_os("OUT_DIR").expect("cargo sets OUT_DIR"));
     std::fs::write(out.join("messages.rs"), code).expect("OUT_DIR is writable");
+    std::fs::write(out.join("phrases"), wording::phrases()).expect("OUT_DIR is writable");
 }
 
 /// The folder of each language.

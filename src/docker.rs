@@ -43,6 +43,7 @@ pub use complete::{Completion, CompletionSet, Objects, complete};
 pub(crate) use daemon_address::{DOCKER_HOST, DaemonAddress, DialError, is_daemon_socket};
 pub use help::documentation;
 pub use http::{ApiCall, BodyFormat, ResponsePart};
+pub(crate) use http::{COMMAND as API_COMMAND, Upload};
 pub(crate) use prepared::{PreparedCommand, ServiceTemplate, ServiceValues};
 pub use script::{DETACH_KEYS, TERMINAL};
 pub(crate) use value::shell_words;

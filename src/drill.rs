@@ -100,6 +100,8 @@ pub struct Drill {
     untested: BTreeSet<untested::Untested>,
     /// The services that do not converge, each with the cause if its containers show one.
     failed: BTreeMap<String, Option<String>>,
+    /// The placeholder of each config that no deployment has read, by its path among [`Self::files`].
+    unread_configs: BTreeMap<String, String>,
     /// What has been replaced in the stack. Its reports also quote the original files.
     pub(crate) confidential: ConfidentialValues,
 }
@@ -121,7 +123,7 @@ impl Drill {
         };
         let mut stand_ins = BTreeMap::new();
         // Each round adds a stand-in, until the stack needs no more.
-        let (mut stack, previous, cluster, mut baseline, old_baseline, loader) = loop {
+        let (mut stack, previous, cluster, mut baseline, old_baseline, mut loader) = loop {
             let mut loader = stack::Loader::new(options, read);
             loader.stand_ins.clone_from(&stand_ins);
             if let Some(cluster) = &fixed {
@@ -143,6 +145,14 @@ impl Drill {
                 break (stack, previous, cluster, baseline, old, loader);
             }
         };
+        let mut unread_configs = BTreeMap::new();
+        for version in previous.iter().chain([&stack]) {
+            for (copy, text) in version.files.iter().filter(|(copy, _)| version.copied_configs.contains_key(*copy)) {
+                if old_baseline.iter().chain([&baseline]).all(|it| !it.read_configs.contains(text)) {
+                    unread_configs.insert(copy.clone(), loader.redactor.values.unread_config(text));
+                }
+            }
+        }
         let mut assumptions = loader.assumptions;
         assumptions.extend(cluster.assumptions.iter().chain(&baseline.assumptions).cloned());
         for service in &mut stack.services {
@@ -187,6 +197,7 @@ impl Drill {
             baseline_findings,
             untested,
             failed,
+            unread_configs,
             confidential: loader.redactor.values,
         })
     }
@@ -222,6 +233,11 @@ impl Drill {
     pub fn files(&self) -> BTreeMap<String, String> {
         let mut files = self.stack.files.clone();
         files.extend(self.previous.iter().flat_map(|old| old.files.clone()));
+        for (path, text) in &mut files {
+            if let Some(placeholder) = self.unread_configs.get(path) {
+                text.clone_from(placeholder);
+            }
+        }
         files.extend(
             self.experiments.iter().chain(&self.tour).map(|it| (format!("{}.toml", it.name), it.scenario.clone())),
         );
@@ -232,6 +248,7 @@ impl Drill {
     pub(crate) fn copied_configs(&self) -> BTreeMap<String, String> {
         let mut files = self.stack.copied_configs.clone();
         files.extend(self.previous.iter().flat_map(|old| old.copied_configs.clone()));
+        files.retain(|path, _| !self.unread_configs.contains_key(path));
         files
     }
 }

@@ -25,6 +25,7 @@ pub(crate) mod chaos;
 pub(crate) mod check;
 mod cluster;
 pub(crate) mod compare;
+mod confidential;
 pub(crate) mod definition;
 mod expect;
 pub(crate) mod files;

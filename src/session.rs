@@ -20,6 +20,7 @@ pub mod shell;
 mod terminal;
 mod timeline;
 mod typing;
+mod usage;
 mod verbs;
 
 use crate::swarm::world::event::RequestId;
@@ -65,6 +66,7 @@ pub use typing::prompt::{Prompt, localized_greeting};
 pub use typing::read_only::{is_known_line, is_read_only_line};
 pub(crate) use typing::read_only::{is_read_only_program, lets_time_pass, may_read_trace};
 pub(crate) use typing::suggestion::command_words;
+pub(crate) use usage::Usage;
 pub(crate) use verbs::background::TrafficSwitch;
 pub(crate) use verbs::diagnosis::AssessmentCache;
 pub(crate) use verbs::growth::AddedNames;
@@ -129,6 +131,8 @@ pub struct Session {
     writes: timeline::writes::Writes,
     shared: files::share::SharedFolders,
     imports: files::imports::Imports,
+    uploads: Arc<recording::uploads::Uploads>,
+    usage: Arc<Usage>,
     /// Whether a recording or a lesson has supplied an input, and may thus have defined scripts, functions or aliases.
     has_foreign_inputs: bool,
     /// Whether [`Marker::EarlierLinks`], [`Marker::EarlierFaults`] or a later marker of an earlier model is in force.
@@ -206,6 +210,8 @@ impl Session {
             writes: timeline::writes::Writes::default(),
             shared: files::share::SharedFolders::default(),
             imports: files::imports::Imports::default(),
+            uploads: Arc::default(),
+            usage: Arc::default(),
             has_foreign_inputs: false,
             replays_earlier_links: false,
             replays_earlier_faults: false,
@@ -223,7 +229,7 @@ impl Session {
         Recording {
             model: MODEL.into(),
             start: self.start.clone(),
-            inputs: self.imports.redact(&self.inputs),
+            inputs: self.without_unread_uploads(self.imports.redact(&self.inputs)),
             marks: self.marks.clone(),
             end: self.moment(),
             fingerprint: Some(self.world.env.kernel.fingerprint()),

@@ -21,7 +21,7 @@ pub struct ServeArgs {
     /// Simulated seconds per real second. With 0, time passes only while a request or `ctl` command is in progress.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(0..=1_000))]
     pub speed: u16,
-    /// Record the session for `swarmlab play`. The data of secrets is replaced on arrival.
+    /// Record the session for `swarmlab play`. It keeps a secret or a config only if the lab reads it.
     #[arg(long, value_name = "F")]
     pub record: Option<PathBuf>,
     /// Run this command with DOCKER_HOST set, then exit with its status.

@@ -77,7 +77,7 @@ pub fn run(request: DrillRequest, progress: Progress) -> Result<DrillResult, Pro
 
     Ok(DrillResult {
         report: report.page_outline(),
-        json: format!("{}\n", drill.confidential.mask(&report.to_json().to_string())),
+        json: format!("{}\n", drill.confidential.mask_output(&report.to_json().to_string())),
         patch: report.to_patch(&str::to_owned),
         scenarios: drill.files(),
         starts: drill.experiments.iter().map(|it| (it.name.clone(), it.start.to_string())).collect(),

@@ -79,7 +79,11 @@ fn move_to_earlier(folder: &Path, names: &[String]) -> Option<()> {
 pub fn write_seed(folder: &Path, plan: &Scenario, overrides: &[Override], seed: u64) -> Result<(), String> {
     let files = catch_panic(|| {
         let outcome = plan.run(&RunOptions { seed: Some(seed), ..RunOptions::default() });
-        vec![("json", RunReport::new(plan, overrides, &outcome).to_json()), ("trace.jsonl", trace_lines(&outcome))]
+        // This seed may use a credential that the others have not revealed yet.
+        let confidential = plan.confidential_in(&outcome.session);
+        let files =
+            [("json", RunReport::new(plan, overrides, &outcome).to_json()), ("trace.jsonl", trace_lines(&outcome))];
+        files.map(|(extension, text)| (extension, confidential.mask_output(&text).into_owned())).to_vec()
     });
     let replay = crate::report::sweep::replay(plan, seed);
     for (extension, text) in files.unwrap_or_else(|panic| vec![("panic.txt", format!("{panic}\n{replay}\n"))]) {

@@ -87,6 +87,10 @@ fn prepare<'a>(
     let mut comparison = Comparison::new(&plans[0], &policies, args.seeds, args.shard);
     comparison.vary(grid, &plans)?;
     let tables = TableRequest::new(&args.tables, &plans)?;
+    for plan in &plans {
+        // If this seed panics, its own run reports that.
+        super::masking::add_usage(&super::workers::catch_panic(|| plan.usage(args.seeds.first)).unwrap_or_default());
+    }
     Ok((Subject::Plans(plans), comparison, tables))
 }
 

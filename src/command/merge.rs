@@ -1,6 +1,7 @@
 //! `swarmlab merge`: combines the shards of a sweep or of a policy comparison.
 
 use super::results::{Destinations, sweep_json};
+use super::workers::catch_panic;
 use super::{read_text, scenarios};
 use crate::args::MergeArgs;
 use crate::report::Summary;
@@ -74,7 +75,11 @@ fn find_plan(summary: &Summary) -> Option<Scenario> {
     let (file, set) = summary.source();
     let overrides: Vec<Override> = set.iter().map(|text| text.parse().ok()).collect::<Option<_>>()?;
     let path = Some(Path::new(file)).filter(|path| !crate::session::path::is_stream(path))?;
-    scenarios::read(path, &overrides).ok()
+    let plan = scenarios::read(path, &overrides).ok()?;
+    if summary.describes(&plan) {
+        super::masking::add_usage(&catch_panic(|| plan.usage(summary.first_seed())).unwrap_or_default());
+    }
+    Some(plan)
 }
 
 /// Reads and checks the files, and groups their parts by scenario.

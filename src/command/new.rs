@@ -102,9 +102,10 @@ fn copies(path: &Path, name: &str, from: Option<&Path>) -> Result<Vec<NewFile>, 
         texts.extend(found.into_iter().map(|(suffix, text)| (format!("{local}{suffix}"), text)));
     }
     plan.read_files(|name| source.files(name), |name| source.is_hidden(name)).map_err(|problem| problem.message)?;
+    let confidential = plan.confidential_with(&plan.usage(plan.seed));
     for (name, original) in &texts {
         let target = path.with_file_name(name);
-        let text = plan.confidential.with_placeholders(original).into_owned();
+        let text = confidential.with_placeholders(original).into_owned();
         if !std::fs::read_to_string(&target).is_ok_and(|existing| existing == *original || existing == text) {
             let is_confidential =
                 source.is_hidden(name) || (text == *original && looks_confidential(name, text.as_bytes()));

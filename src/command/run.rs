@@ -3,7 +3,7 @@
 use super::results::{Destinations, json_document};
 use super::tables::TableRequest;
 use super::workers::Progress;
-use super::{artifacts, scenarios, write};
+use super::{artifacts, masking, scenarios, write};
 use crate::args::{RunArgs, TestArgs};
 use crate::report::{RunReport, trace_lines};
 use crate::scenario::run::{Execution, RunOptions};
@@ -42,6 +42,7 @@ fn try_run(args: &RunArgs) -> Option<u8> {
             }
         });
         drop(progress);
+        masking::add_usage(&outcome.session.usage());
         if let Some(recorder) = recorder {
             files.append(tables.rows(&[outcome.seed.to_string(), plan.name.clone()], recorder));
         }

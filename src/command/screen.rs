@@ -125,6 +125,7 @@ fn perform_file_io(lab: &mut Lab, saver: &Saver) {
             report_save(lab, &file, output::save(Path::new(&file), &recording));
             continue;
         }
+        super::masking::add_usage(&lab.timeline().present().usage());
         match output::write_picture(Path::new(&file), &text, &lab.timeline().recording().confidential_parts()) {
             Ok((_, warning)) => warning.iter().for_each(|text| lab.print_notice(text)),
             Err(problem) => lab.report_save(&file, Err(problem)),

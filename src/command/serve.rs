@@ -10,14 +10,16 @@ mod exec;
 mod handler;
 mod listener;
 mod reply;
-mod secrets;
 mod simulation;
 mod stdin;
 
+use super::input::real_path;
+use super::output::write_error;
 use super::project;
 use super::saving::Saver;
 use crate::args::ServeArgs;
 use crate::report::shell_word;
+use crate::session::path::make_private;
 use listener::Endpoints;
 use signal_hook::consts::{SIGINT, SIGTERM};
 use simulation::Simulation;
@@ -58,6 +60,10 @@ fn run(args: &ServeArgs) -> Result<u8, String> {
     let names: Vec<&str> = config.hosts.iter().map(|host| host.name.as_str()).collect();
     let endpoints = runtime.block_on(Endpoints::open(args, &names, handler::Server::new(jobs)))?;
     let Some(saver) = Saver::default().recording_to(args.record.as_deref()) else { return Ok(2) };
+    if let Some(path) = &args.record {
+        // A request may carry any value of its client's env files. Later versions of the file keep these permissions.
+        make_private(&real_path(path)).map_err(|error| format!("{}: {}", path.display(), write_error(error)))?;
+    }
     let mut simulation = Simulation::new(session, args.speed, args.record.as_ref().map(|_| saver));
     std::thread::spawn(move || runtime.block_on(std::future::pending::<()>()));
 

@@ -50,6 +50,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
     };
     let Some(Loaded { mut timeline, commentary, .. }) = open(file, args.seed, &[], locale) else { return 2 };
     timeline.seek_present();
+    super::masking::add_usage(&timeline.present().usage());
     if !go_to(&mut timeline, args.at) {
         return 2;
     }
@@ -75,8 +76,7 @@ pub fn shot(args: &ShotArgs) -> u8 {
         return write(path, &export::asciicast(&mut lab, area, until, args.speed), &confidential);
     }
     let mut buffer = Buffer::empty(area);
-    lab.show(&mut buffer);
-    export::mask(&mut buffer, &lab.timeline().recording().confidential_values());
+    lab.show_masked(&mut buffer, &lab.timeline().present().confidential_values());
     write_screenshot(args, &buffer, &confidential)
 }
 

@@ -4,12 +4,14 @@ mod journal;
 
 use super::results::{Destinations, sweep_json};
 use super::workers::{INTERRUPTED, Next, Workers, catch_panic};
-use super::{artifacts, scenarios};
+use super::{artifacts, masking, scenarios};
 use crate::args::SweepArgs;
+use crate::confidential::ConfidentialValues;
 use crate::report::Summary;
 use crate::report::sweep::SeedSelection;
 use crate::scenario::Scenario;
 use crate::scenario::sweep::Trial;
+use crate::session::Usage;
 use journal::Journal;
 
 /// Sweeps the scenarios in order. The worst outcome is the exit status.
@@ -63,6 +65,9 @@ fn try_sweep(args: &SweepArgs) -> Option<u8> {
 
 fn run_seeds(plan: &Scenario, args: &SweepArgs, workers: &Workers, journal: &mut Journal) -> Result<Summary, String> {
     let overrides = &args.test.settings();
+    // If this seed panics, its own run reports that.
+    let known = catch_panic(|| plan.usage(args.seeds.first)).unwrap_or_default();
+    masking::add_usage(&known);
     let mut summary = Summary::of_sweep(plan, overrides, SeedSelection { seeds: args.seeds, shard: args.shard });
     let folder_for = |trial: &Trial| args.test.out.as_ref().filter(|_| trial.ending.is_failure());
     let add = |summary: &mut Summary, trial: Trial| {
@@ -92,15 +97,22 @@ fn run_seeds(plan: &Scenario, args: &SweepArgs, workers: &Workers, journal: &mut
         errln!("{}: resuming after {resumed} of {} seeds", plan.name, seeds.len());
     }
     let work = |seed| {
-        let run =
-            || if seed == args.seeds.first { Trial::with_negative_control(plan, seed) } else { Trial::run(plan, seed) };
-        let trial = catch_panic(run).unwrap_or_else(|panic| Trial::panicked(plan, seed, panic));
-        folder_for(&trial).map_or(Ok(()), |folder| artifacts::write_seed(folder, plan, overrides, seed)).map(|()| trial)
+        let run = catch_panic(|| Trial::with_usage(plan, seed, seed == args.seeds.first));
+        let (trial, usage) = run.unwrap_or_else(|panic| (Trial::panicked(plan, seed, panic), Usage::default()));
+        if let Some(folder) = folder_for(&trial) {
+            artifacts::write_seed(folder, plan, overrides, seed)?;
+        }
+        Ok((trial, usage.beyond(&known)))
     };
     let mut error = None;
-    let mut collect = |_, result: Result<Result<Trial, String>, String>| match result.flatten() {
-        Ok(trial) => {
-            journal.append(summary.digest(), &trial);
+    let mut revealed = ConfidentialValues::default();
+    let mut collect = |_, result: Result<Result<(Trial, Usage), String>, String>| match result.flatten() {
+        Ok((trial, usage)) => {
+            // A resumed sweep must learn a value of the user's too, so such a seed runs again.
+            if !usage.confidential_texts().any(|text| plan.spells_out(&text)) {
+                journal.append(summary.digest(), &trial, &usage);
+            }
+            usage.add_to(&mut revealed);
             add(&mut summary, trial)
         }
         Err(problem) => {
@@ -108,6 +120,8 @@ fn run_seeds(plan: &Scenario, args: &SweepArgs, workers: &Workers, journal: &mut
             Next::Stop
         }
     };
-    workers.run(&plan.name, &seeds[resumed..], &work, &mut collect)?;
+    let finished = workers.run(&plan.name, &seeds[resumed..], &work, &mut collect);
+    masking::add(&revealed);
+    finished?;
     error.map_or(Ok(summary), Err)
 }

@@ -16,6 +16,7 @@ pub fn why(args: &WhyArgs) -> u8 {
     let recording = if super::is_scenario(&args.file) {
         let Some(plan) = load_with(&args.file, &args.overrides.set) else { return 2 };
         let session = plan.run(&RunOptions { seed: args.seed, ..RunOptions::default() }).session;
+        super::masking::add_usage(&session.usage());
         if args.at.is_none() {
             return print_explanation(args, &session);
         }
@@ -54,6 +55,7 @@ pub fn why(args: &WhyArgs) -> u8 {
             return 2;
         }
     };
+    super::masking::add_usage(&timeline.present().usage());
     if let Some(at) = args.at {
         let (at, end) = (Time::ZERO + at, timeline.now());
         if at > end {

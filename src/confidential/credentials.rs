@@ -2,6 +2,7 @@
 //!
 //! It reads words rather than a syntax, because the text may be a script, YAML, JSON, or one of these inside another.
 
+use super::{is_common, wording};
 use aho_corasick::AhoCorasick;
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -9,6 +10,8 @@ use std::sync::LazyLock;
 /// How the name of a credential ends.
 const ENDINGS: &str = "apikey authorization basicauth.users credential credentials masterauth passphrase passwd password \
     requirepass secret secret_key_base token";
+/// Words that mark such a name wherever they stand, as in `PASSWORD_DB`.
+const WORDS: &str = "apikey passphrase passwd password secret token";
 /// Words that end such a name after another word, or in capitals. Alone, `key` and `pass` have other meanings.
 const LAST_WORDS: &str = "auth key pass pin pw pwd salt";
 /// A name with one of these anywhere may be that of a credential, as `ACCESS_CODE` is and `KEYBOARD` is not.
@@ -31,6 +34,8 @@ const PASSWORD_OPTIONS: [(&str, &str); 9] = [
     ("sshpass", "-p"),
     ("valkey-cli", "-a"),
 ];
+/// What may precede the credential in an `Authorization` header.
+const SCHEMES: &str = "basic bearer token";
 /// Programs that take a password as `-pPASSWORD`.
 const MYSQL_CLIENTS: [&str; 2] = ["mariadb", "mysql"];
 /// Commands that read a credential from a pipe.
@@ -77,6 +82,19 @@ pub(crate) fn find(text: &str) -> Vec<Credential<'_>> {
     found
 }
 
+/// The credentials of a variable, each with its name: the whole value if the variable is named like one, and those within it.
+pub(crate) fn in_variable<'a>(name: &'a str, value: &'a str) -> impl Iterator<Item = (&'a str, &'a str)> {
+    let whole = is_credential(name, value).then_some((name, value));
+    whole.into_iter().chain(find(value).into_iter().map(move |credential| (credential.name, &value[credential.value])))
+}
+
+/// Whether a variable holds a password, a token or a key, rather than its path or the name of another variable.
+pub(super) fn is_credential(name: &str, value: &str) -> bool {
+    // Only these signs have a meaning in a variable's value.
+    let is_reference = value.trim_start_matches(['.', '~']).starts_with(['/', '$']) && is_syntax(value);
+    is_sensitive(name) && !is_reference
+}
+
 /// Where the line at `from` ends, with its continuations and the following items of a YAML list.
 fn end_of_command(text: &str, from: usize) -> usize {
     let mut ends = text[from..].match_indices('\n').map(|(at, _)| from + at);
@@ -93,6 +111,7 @@ pub(super) fn is_sensitive(name: &str) -> bool {
     let last = lower.rsplit(['_', '-', '.']).next().unwrap_or_default();
     let is_capitalised = !name.contains(char::is_lowercase);
     ENDINGS.split(' ').any(|ending| lower.ends_with(ending))
+        || (!name.starts_with('-') && last != "file" && lower.split(['_', '.']).any(|word| is_among(word, WORDS)))
         || (is_among(last, LAST_WORDS) && (last != lower || is_capitalised) && name != "PWD")
         || (is_capitalised && lower.ends_with("pass") && !lower.ends_with("bypass"))
 }
@@ -107,18 +126,39 @@ fn is_among(word: &str, list: &str) -> bool {
     list.split(' ').any(|listed| listed.eq_ignore_ascii_case(word))
 }
 
-/// Whether a value is more than a variable, a path, a switch, a version, a published port or the next option.
+/// Whether a value is more than syntax, a switch, a version, a published port or the name of a file.
 fn is_literal(value: &str) -> bool {
     let is_numbers = value.contains([':', '.']) && value.split([':', '.']).all(|part| part.parse::<u16>().is_ok());
     !value.is_empty()
-        && !value.starts_with(['$', '/', '-', '`', '{', '[', '(', '<', '>', '^', '~', '*', '&', '%', '\\'])
-        && !value.starts_with("./")
-        && !value.contains("${")
+        && !is_syntax(value)
         && !is_among(value, SWITCHES)
         && !is_numbers
         && !FILE_EXTENSIONS.iter().any(|extension| value.ends_with(extension))
         && !SIMULATED.iter().any(|prefix| value.starts_with(prefix))
         && !super::has_placeholder(value)
+}
+
+/// Whether a value is a variable, a path, a format, an option or the like. A password may start with the same sign.
+fn is_syntax(value: &str) -> bool {
+    if value.contains("${") || value.starts_with("$(") {
+        return true;
+    }
+    let path = value.trim_start_matches(['.', '~']);
+    if let Some(rest) = path.strip_prefix('/') {
+        let is_folder = |(name, _): (&str, &str)| name.chars().all(|c| c.is_ascii_lowercase() || "._-".contains(c));
+        return path != value || is_common(value) || rest.split_once('/').is_some_and(is_folder);
+    }
+    match value.split_at_checked(1) {
+        Some(("$", name)) => name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_') || has_only_words(name),
+        Some(("%", rest)) => is_common(value) || rest.starts_with(['(', '{']) || rest.ends_with('%'),
+        Some(("-" | "`" | "{" | "[" | "(" | "<" | ">" | "^" | "~" | "*" | "&" | "\\", rest)) => has_only_words(rest),
+        _ => false,
+    }
+}
+
+/// Whether nothing in a text looks random.
+fn has_only_words(text: &str) -> bool {
+    wording::words(text).all(|word| is_common(&text[word.clone()]) || text[word].chars().all(char::is_alphabetic))
 }
 
 #[derive(Clone, Copy)]
@@ -184,7 +224,7 @@ impl<'a> Scanner<'a> {
     /// The credential that a word holds, or that follows it.
     fn credential_at(&self, index: usize) -> Option<Credential<'a>> {
         let word = self.words[index];
-        if let Some(credential) = self.assigned(index).or_else(|| in_url(word)) {
+        if let Some(credential) = self.assigned(index).or_else(|| in_url(word)).or_else(|| in_element(word)) {
             return Some(credential);
         }
         let is_mysql = MYSQL_CLIENTS.iter().any(|program| self.programs.contains(program));
@@ -204,6 +244,8 @@ impl<'a> Scanner<'a> {
             }
             // As in nginx's `proxy_set_header Authorization "Bearer x"`.
             name if self.previous(index).contains("header") && is_sensitive(name) => self.after_scheme(index)?,
+            // As in PHP's `define('DB_PASSWORD', 'x')`.
+            name if self.previous(index).ends_with("define(") && is_sensitive(name) => self.next(index)?,
             "auth" if self.previous(index) == "stats" => self.after_user(index)?,
             name if is_among(name, DIRECTIVES) && self.is_directive(index) => self.next(index)?,
             _ => return None,
@@ -227,13 +269,19 @@ impl<'a> Scanner<'a> {
             let value = match (separator, rest) {
                 ("=", "") => self.adjoining(index)?,
                 (_, "") => self.after_scheme(index)?,
-                // As in the image `acme/token:1`.
-                (":", _) => return None,
+                // As in the image `acme/token:1`, or in `${TOKEN:0:8}`.
+                (":", _) if !self.is_header(index, name) => return None,
+                (":", _) if is_among(rest, SCHEMES) => self.next(index)?,
                 _ if word.text[..at].contains('?') => start..start + rest.find('&').unwrap_or(rest.len()),
                 _ => start..word.end(),
             };
             Some(Credential { name, value })
         })
+    }
+
+    /// Whether a name is that of an HTTP header, such as `X-Api-Key`.
+    fn is_header(&self, index: usize, name: &str) -> bool {
+        matches!(self.previous(index), "--header" | "-H") || (name.contains('-') && name.contains(char::is_uppercase))
     }
 
     /// The word after this one in its command. If it begins a quoted text, all of that.
@@ -265,7 +313,7 @@ impl<'a> Scanner<'a> {
 
     /// Like [`Self::next`], but skips the scheme of an `Authorization` header.
     fn after_scheme(&self, index: usize) -> Option<Range<usize>> {
-        let has_scheme = is_among(self.words.get(index + 1)?.text, "basic bearer token");
+        let has_scheme = is_among(self.words.get(index + 1)?.text, SCHEMES);
         self.next(index + usize::from(has_scheme))
     }
 
@@ -299,10 +347,28 @@ fn hash_in(word: Word<'_>) -> Option<Credential<'_>> {
     is_hash.then(|| Credential { name: "password", value: word.start + start..word.start + start + hash.len() })
 }
 
-/// The password of `SCHEME://USER:PASSWORD@HOST`.
+/// The password of `SCHEME://USER:PASSWORD@HOST`, or the key of `SCHEME://KEY@HOST`.
 fn in_url(word: Word<'_>) -> Option<Credential<'_>> {
-    let authority = word.text.find("://")? + "://".len();
-    let (user, _) = word.text[authority..].split('/').next()?.rsplit_once('@')?;
-    let start = word.start + authority;
-    Some(Credential { name: "password", value: start + user.find(':')? + 1..start + user.len() })
+    let (scheme, rest) = word.text.split_once("://")?;
+    let (user, _) = rest.split('/').next()?.rsplit_once('@')?;
+    let password = password_in(scheme, user)?;
+    let end = word.start + scheme.len() + "://".len() + user.len();
+    Some(Credential { name: "password", value: end - password.len()..end })
+}
+
+/// The password in what precedes the `@` of a URL. A word that stands alone there is one, unless it is the name of a user.
+pub(super) fn password_in<'a>(scheme: &str, user: &'a str) -> Option<&'a str> {
+    match user.split_once(':') {
+        Some((_, password)) => Some(password),
+        None => Some(user).filter(|_| !scheme.ends_with("ssh") && (scheme.contains("redis") || !is_common(user))),
+    }
+}
+
+/// The content of an XML element such as `<password>x</password>`.
+fn in_element(word: Word<'_>) -> Option<Credential<'_>> {
+    word.text.match_indices("</").find_map(|(end, _)| {
+        let (name, _) = word.text[end + "</".len()..].split_once('>').filter(|(name, _)| is_sensitive(name))?;
+        let start = word.text[..end].rfind('>')? + 1;
+        Some(Credential { name, value: word.start + start..word.start + end })
+    })
 }

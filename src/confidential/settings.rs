@@ -1,57 +1,100 @@
 //! Finds the values in a confidential file: an env file, a secret, a key or a file of credentials.
 
-use super::credentials::is_sensitive;
-use super::{Evidence, is_common};
-use std::ops::Range;
-
-/// The last words of the names of variables that describe a deployment.
-const PUBLIC_NAMES: &str = "addr address branch commit context database db digest dir domain driver env environment \
-    file host hostname image ip lang level mode name network path port project registry repo repository server service \
-    sha stack tag timezone tz user username version volume";
-/// A part of a URL with this many letters and digits may be a token.
-const MIN_TOKEN_CHARS: usize = 16;
+use super::credentials::{is_credential, is_sensitive, password_in};
+use super::{Evidence, wording};
 
 pub(super) struct Setting<'a> {
     /// `None` for a line that sets no variable.
     pub name: Option<&'a str>,
-    pub value: Range<usize>,
+    pub value: &'a str,
     pub evidence: Evidence,
 }
 
-pub(super) fn find(text: &str) -> Vec<Setting<'_>> {
+/// What a line of several words is, if it sets no variable.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Sentences {
+    Values,
+    /// Directives or prose, in a file that only its name or its place marks as confidential.
+    Comments,
+}
+
+/// Every value in a text, whatever its name. A line that sets no variable is a value as a whole.
+pub(super) fn find(text: &str, sentences: Sentences) -> Vec<Setting<'_>> {
     let is_one_line = !text.trim().contains('\n');
     let mut found = Vec::new();
-    let mut add = |name, value: &str, evidence| {
-        let start = value.as_ptr().addr() - text.as_ptr().addr();
-        found.push(Setting { name, value: start..start + value.len(), evidence });
-    };
-    for line in text.trim_start_matches('\u{feff}').lines().map(str::trim) {
+    for line in lines(text).filter(|line| !is_pem_boundary(line)) {
         let uncommented = line.trim_start_matches(['#', ' ']);
-        if let Some((name, value)) = assignment(uncommented) {
-            if is_credential(name, value) {
-                add(Some(name), value, Evidence::Credential);
-            } else if value.contains("://") {
-                tokens_in(value).for_each(|token| add(Some(name), token, Evidence::File));
-            } else if !is_public(name) && !is_reference(value) && !is_quantity(value) {
-                add(Some(name), value, Evidence::File);
+        if let Some((name, value, comment)) = assignment(uncommented) {
+            let evidence = if is_credential(name, value) { Evidence::Credential } else { Evidence::File };
+            add_value(Some(name), value, evidence, &mut found);
+            add_comment(comment, &mut found);
+            // It may be a password with a `=` in it.
+            if is_one_line && name.chars().all(char::is_alphabetic) && name.contains(char::is_lowercase) {
+                add_value(None, name, Evidence::File, &mut found);
             }
         } else if is_one_line {
-            add(None, line, Evidence::Credential);
-        } else if !is_common(line) && !line.starts_with(['#', '[', '<']) && !line.contains(char::is_whitespace) {
-            // A line of several words is a directive or a comment.
-            add(None, line, Evidence::File);
+            add_value(None, line, Evidence::Credential, &mut found);
+        } else if line.contains(char::is_whitespace) && (line.starts_with('#') || sentences == Sentences::Comments) {
+            add_comment(uncommented, &mut found);
+        } else {
+            add_value(None, line, Evidence::File, &mut found);
         }
     }
+    found.retain(|setting| !is_variable(setting.value));
     found
 }
 
-/// Whether a variable holds a password, a token or a key, rather than its path or the name of another variable.
-pub(super) fn is_credential(name: &str, value: &str) -> bool {
-    is_sensitive(name) && !is_reference(value)
+fn is_pem_boundary(line: &str) -> bool {
+    line.strip_circumfix("-----", "-----")
+        .is_some_and(|label| label.chars().all(|c| c.is_ascii_uppercase() || c == ' '))
 }
 
-/// The name and the unquoted value of `NAME=VALUE`, `NAME: VALUE` or `"NAME": "VALUE",`.
-fn assignment(line: &str) -> Option<(&str, &str)> {
+/// Whether a value is nothing but `${NAME}`.
+fn is_variable(value: &str) -> bool {
+    value.strip_circumfix("${", '}').is_some_and(|name| name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_'))
+}
+
+/// Whether a text only sets variables of the environment.
+pub(crate) fn is_env_file(text: &str) -> bool {
+    let mut settings = lines(text).filter(|line| !line.is_empty() && !line.starts_with('#')).peekable();
+    let sets_variable = |line: &str| {
+        let name = line.trim_start_matches("export ").split_once('=').map_or("", |(name, _)| name);
+        assignment(line).is_some_and(|(found, ..)| found == name) && !name.contains(char::is_lowercase)
+    };
+    settings.peek().is_some() && settings.all(sets_variable)
+}
+
+fn lines(text: &str) -> impl Iterator<Item = &str> {
+    text.trim_start_matches('\u{feff}').lines().map(str::trim)
+}
+
+/// A URL is taken apart, so that its scheme is never masked, and its host only if nothing shows it to be public.
+fn add_value<'a>(name: Option<&'a str>, value: &'a str, evidence: Evidence, found: &mut Vec<Setting<'a>>) {
+    let is_scheme = |scheme: &str| scheme.chars().all(|c| c.is_ascii_lowercase() || "+:".contains(c));
+    let Some((scheme, rest)) = value.split_once("://").filter(|(scheme, _)| is_scheme(scheme)) else {
+        return found.push(Setting { name, value, evidence });
+    };
+    let (user, address) = rest.rsplit_once('@').unwrap_or(("", rest));
+    let (authority, path) = address.split_once('/').unwrap_or((address, ""));
+    let host = authority.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok()).map_or(authority, |it| it.0);
+    let password = password_in(scheme, user).unwrap_or_default();
+    let account = user[..user.len() - password.len()].trim_end_matches(':');
+    for (value, evidence) in
+        [(password, Evidence::Credential), (account, Evidence::File), (host, Evidence::File), (path, Evidence::File)]
+    {
+        found.push(Setting { name, value, evidence });
+    }
+}
+
+/// A comment may keep an old password. Only its words that mix letters and digits count.
+fn add_comment<'a>(comment: &'a str, found: &mut Vec<Setting<'a>>) {
+    let words = wording::words(comment).map(|word| &comment[word]);
+    let mixed = words.filter(|word| word.contains(char::is_numeric) && word.contains(char::is_alphabetic));
+    found.extend(mixed.map(|value| Setting { name: None, value, evidence: Evidence::File }));
+}
+
+/// The name, the unquoted value and the comment of `NAME=VALUE`, `NAME: VALUE` or `"NAME": "VALUE",`.
+fn assignment(line: &str) -> Option<(&str, &str, &str)> {
     let line = line.strip_prefix("export ").unwrap_or(line);
     let separator = line.find(['=', ':'])?;
     let name = line[..separator].trim().trim_matches(['"', '\'']);
@@ -61,41 +104,18 @@ fn assignment(line: &str) -> Option<(&str, &str)> {
     let is_variable = !name.contains(char::is_lowercase);
     let is_assignment = match &line[separator..=separator] {
         // Base64 ends in `=`, and a random password may have one anywhere.
-        "=" if rest.trim_start_matches('=').is_empty() => is_variable,
-        "=" => is_variable || !name.contains(char::is_numeric) || is_sensitive(name),
+        "=" if rest.trim_start_matches('=').is_empty() => {
+            rest.is_empty() && is_variable && (name.contains('_') || !name.contains(char::is_numeric))
+        }
+        "=" => is_variable || !name.contains(char::is_numeric) || is_sensitive(name) || name.contains('_'),
         _ => rest.is_empty() || rest.starts_with([' ', '\t', '"']),
     };
-    (is_name && is_assignment).then(|| (name, unquoted(rest.trim())))
+    let (value, comment) = unquoted(rest.trim());
+    (is_name && is_assignment).then_some((name, value, comment))
 }
 
-fn unquoted(value: &str) -> &str {
-    let quoted = ['"', '\''].into_iter().find_map(|quote| Some(value.strip_prefix(quote)?.rsplit_once(quote)?.0));
-    quoted.unwrap_or_else(|| value.split(" #").next().unwrap_or(value).trim_end())
-}
-
-fn is_public(name: &str) -> bool {
-    let last = name.rsplit(['_', '.', '-']).next().unwrap_or(name);
-    PUBLIC_NAMES.split(' ').any(|public| public.eq_ignore_ascii_case(last))
-}
-
-/// Whether a value is a path or a variable. A password may start with `/` or `$` too.
-fn is_reference(value: &str) -> bool {
-    let is_path = value.trim_start_matches(['.', '~']).starts_with('/')
-        && value.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "/._-~".contains(c));
-    let is_variable = value
-        .strip_prefix('$')
-        .is_some_and(|name| name.starts_with(['{', '(']) || name.chars().all(|c| c.is_ascii_uppercase() || c == '_'));
-    is_path || is_variable
-}
-
-/// Whether a value is like `v1.4.2`, `1024MB`, `10.0.0.1:80` or `1m30s`.
-fn is_quantity(value: &str) -> bool {
-    let digits = value.trim_start_matches('v').trim_end_matches(['B', 'b', 'G', 'g', 'i', 'K', 'k', 'M', 'm', 's']);
-    digits.split(['.', ':', '/', ',', '-', 'h', 'm']).all(|part| part.parse::<u16>().is_ok())
-}
-
-/// The parts of a URL that look random, as that of a webhook does.
-fn tokens_in(url: &str) -> impl Iterator<Item = &str> {
-    let parts = url.split(|c: char| !c.is_ascii_alphanumeric() && !"_-".contains(c));
-    parts.filter(|part| part.len() >= MIN_TOKEN_CHARS && part.contains(char::is_numeric))
+/// A value, and what follows it.
+fn unquoted(value: &str) -> (&str, &str) {
+    let quoted = ['"', '\''].into_iter().find_map(|quote| value.strip_prefix(quote)?.rsplit_once(quote));
+    quoted.or_else(|| value.split_once(" #").map(|(value, comment)| (value.trim_end(), comment))).unwrap_or((value, ""))
 }

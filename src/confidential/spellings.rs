@@ -2,12 +2,17 @@
 
 use crate::encoding::percent_encode;
 use crate::markup::{escape, escape_markdown};
-use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
 use percent_encoding::percent_decode_str;
 use std::collections::BTreeSet;
 
+/// A longer value is a key or a certificate, whose few signs leave long fragments however it is escaped.
+const MAX_ESCAPED_BYTES: usize = 256;
+
 /// The value as a program reads it, as a command or Docker quotes it, and as each format of a report escapes that.
 pub(super) fn of(value: &str) -> BTreeSet<String> {
+    if value.len() > MAX_ESCAPED_BYTES || value.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
+        return BTreeSet::from([value.to_owned()]);
+    }
     let mut read = BTreeSet::from([value.to_owned(), value.replace('\\', ""), value.replace("$$", "$")]);
     read.extend(percent_decode_str(value).decode_utf8().map(String::from));
     read.retain(|text| text == value || !super::is_common(text));
@@ -15,9 +20,9 @@ pub(super) fn of(value: &str) -> BTreeSet<String> {
     quoted.iter().flat_map(|text| escaped(text)).collect()
 }
 
-fn quoted(text: &str) -> Vec<String> {
+fn quoted(text: &str) -> [String; 7] {
     let go_json = json(text).replace('&', "\\u0026").replace('<', "\\u003c").replace('>', "\\u003e");
-    let mut forms = vec![
+    [
         text.to_owned(),
         text.replace('\'', r"'\''"),
         text.replace('$', "$$"),
@@ -26,9 +31,7 @@ fn quoted(text: &str) -> Vec<String> {
         json(&go_json),
         go_json,
         percent_encode(text),
-    ];
-    forms.extend((0..3).map(|offset| base64(text, offset)));
-    forms
+    ]
 }
 
 /// As text, JSON, HTML or XML, Markdown, CSV, and an annotation of GitHub Actions.
@@ -46,11 +49,4 @@ fn escaped(text: &str) -> [String; 6] {
 fn json(text: &str) -> String {
     let quoted = serde_json::Value::from(text).to_string();
     quoted[1..quoted.len() - 1].to_owned()
-}
-
-/// The characters that depend on `text` alone, if it is encoded after `offset` other bytes.
-fn base64(text: &str, offset: usize) -> String {
-    let bytes = [&[0; 2][..offset], text.as_bytes()].concat();
-    let encoded = BASE64_STANDARD_NO_PAD.encode(&bytes);
-    encoded[(offset * 8).div_ceil(6)..bytes.len() * 8 / 6].to_owned()
 }

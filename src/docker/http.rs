@@ -8,10 +8,12 @@ mod encode;
 mod message;
 mod route;
 mod target;
+mod upload;
 mod version;
 mod watch;
 
 pub use message::{ApiCall, BodyFormat, ResponseHead, ResponsePart};
+pub(crate) use upload::Upload;
 
 use super::{Action, Environment, Input};
 use crate::swarm::api::distribution::{Credentials, Operation};
@@ -24,7 +26,7 @@ use target::Target;
 use watch::Watch;
 
 /// The word after `docker`.
-pub(super) const COMMAND: &str = "lab-api";
+pub(crate) const COMMAND: &str = "lab-api";
 
 /// Seconds by which the caller's calendar is ahead of the simulated one. Timestamps are converted in both directions.
 const SHIFT_VARIABLE: &str = "SWARMLAB_CALENDAR_SHIFT";

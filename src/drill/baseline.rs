@@ -70,6 +70,8 @@ pub(super) struct Baseline {
     pub untested: BTreeSet<Untested>,
     /// Further stand-ins that the stack needs. If there are any, the other results are void.
     pub stand_ins: Vec<StandIn>,
+    /// The texts of the configs that the model has read.
+    pub read_configs: BTreeSet<String>,
     results: Vec<ServiceResult>,
 }
 
@@ -165,6 +167,7 @@ impl Baseline {
             findings,
             untested,
             stand_ins,
+            read_configs: BTreeSet::new(),
             results,
         };
         let checked: Vec<&Service> = baseline.profiles.iter().map(|it| &it.service).chain(&idle).collect();
@@ -180,6 +183,8 @@ impl Baseline {
         if baseline.is_deployed && baseline.stand_ins.is_empty() {
             diagnoses::add(&mut baseline, stack, session.world());
         }
+        let configs = stack.copied_configs.keys().map(|copy| &stack.files[copy]);
+        baseline.read_configs = configs.filter(|text| session.has_read(text.as_bytes())).cloned().collect();
         Ok(baseline)
     }
 

@@ -9,12 +9,12 @@ use super::role::{self, Role};
 use super::source::Source;
 use super::stand_in::{Part, StandIn};
 use super::{Options, ReadFile, cluster, images};
+use crate::confidential::is_env_file;
 use crate::docker::compose::{self, Project, convert};
 use crate::encoding;
 use crate::observe::storage::MountUser;
 use crate::report::shell_word;
 use crate::scenario::built_in_images;
-use crate::session::folder::confidential::ConfidentialFiles;
 use crate::session::folder::{kinds, split};
 use crate::swarm::api::{Mount, Reference};
 use crate::swarm::daemon::engine::filesystem::is_within;
@@ -186,11 +186,17 @@ impl<'a> Loader<'a> {
     /// Replaces the known values in the services and the configs, and the credentials that only a config has.
     fn replace_credentials(&mut self, project: &mut Project, stack: &mut Stack) {
         let values = &mut self.redactor.values;
-        // A proxy's configuration must keep working, even if its folder is called `env` or `secrets`.
-        let configs = stack.copied_configs.iter().map(|(copy, path)| (split(path).1, stack.files[copy].as_bytes()));
-        let configs = Vec::from_iter(configs);
-        ConfidentialFiles::among(&configs).add_values(&configs, &|_| false, values);
-        values.allow_values_in(public_texts(project).iter().map(String::as_str));
+        for (copy, path) in &stack.copied_configs {
+            let text = &stack.files[copy];
+            // Any other must keep working, even if it is called `secrets.conf`.
+            if is_env_file(text) {
+                values.add_secret(split(path).1, text);
+            } else {
+                values.add_credentials(text);
+                values.add_public(text);
+            }
+        }
+        public_texts(project).iter().for_each(|text| values.add_public(text));
         for copy in stack.copied_configs.keys() {
             stack.files.entry(copy.clone()).and_modify(|text| *text = values.with_placeholders(text).into_owned());
         }
@@ -202,7 +208,7 @@ impl<'a> Loader<'a> {
         project.services.values().for_each(|service| self.redactor.add_credentials(service));
         for (name, secret) in project.secrets.iter().filter(|(_, secret)| !secret.contains_key("external")) {
             let content = (self.read)(text(secret, "file")).unwrap_or_default();
-            self.redactor.values.add_file(name, &encoding::decode_lossy(&content));
+            self.redactor.values.add_secret(name, &encoding::decode_lossy(&content));
         }
     }
 

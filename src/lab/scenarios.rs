@@ -25,7 +25,7 @@ impl Plan {
         let mut run = Execution::new(&self.0, &options).with_verdicts().finish(&mut |_| {});
         let report = RunReport::judge(&self.0, &mut run);
         let exit_status = report.summary.exit_status();
-        let report = self.0.confidential.mask(&report.to_text(false)).into_owned();
+        let report = self.0.confidential_in(&report.outcome.session).mask(&report.to_text(false)).into_owned();
         Outcome { judgements: run.judgements, outputs: run.outputs, broken: run.broken, exit_status, report }
     }
 }

@@ -16,6 +16,13 @@ fn store(world: &World) -> Result<&State, String> {
     Ok(&leader.state)
 }
 
+/// A verdict may depend on the data, so a recording needs it.
+fn note_read(world: &World, data: &[u8]) {
+    if let Some(host) = world.hosts().first() {
+        host.engine.paths.withheld().note_read(data);
+    }
+}
+
 /// What `docker KIND inspect NAME` prints for one object.
 pub(crate) fn object(world: &World, kind: &str, name: &str) -> Result<Value, String> {
     let state = store(world)?;
@@ -23,7 +30,10 @@ pub(crate) fn object(world: &World, kind: &str, name: &str) -> Result<Value, Str
         "service" => services::find(state, name).map(|service| json!(present::service(&service, true))),
         "network" => networks::inspect(name, state).map(|network| json!(network)),
         "secret" => files::find(FileKind::Secret, state, name).map(|file| json!(files::present(&file))),
-        "config" => files::find(FileKind::Config, state, name).map(|file| json!(files::present(&file))),
+        "config" => files::find(FileKind::Config, state, name).map(|file| {
+            note_read(world, &file.spec.data);
+            json!(files::present(&file))
+        }),
         _ => return Err(format!("cannot inspect a {kind:?}")),
     };
     found.map_err(|_| format!("there is no {kind} {name:?}"))
@@ -39,6 +49,7 @@ pub(crate) fn swarm(world: &World) -> Result<Value, String> {
 pub(crate) fn secret(world: &World, name: &str) -> Result<String, String> {
     let file =
         files::find(FileKind::Secret, store(world)?, name).map_err(|_| format!("there is no secret {name:?}"))?;
+    note_read(world, &file.spec.data);
     Ok(String::from_utf8_lossy(&file.spec.data).into_owned())
 }
 

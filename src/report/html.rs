@@ -114,7 +114,7 @@ fn replay(summary: &Summary, plan: &Scenario, trial: &Trial) -> Value {
         None => trial.ending == Ending::Broken,
     });
     let (outcome, timeline, assessments) = timeline::record(plan, trial.seed, failure);
-    json!({
+    let replay = json!({
         "seed": trial.seed,
         "failure": failure.map(|at| at.to_string()),
         "concerns_raft": concerns_raft,
@@ -123,7 +123,10 @@ fn replay(summary: &Summary, plan: &Scenario, trial: &Trial) -> Value {
         "assessments": assessments,
         "sequence": sequence::diagram(plan, &outcome, failure),
         "log": event_log(summary, &outcome, failure),
-    })
+    });
+    // A merged or resumed sweep has not run this seed before, and does not know the credentials that only it uses.
+    let masked = plan.confidential_in(&outcome.session).mask_output(&replay.to_string()).parse();
+    masked.expect("masking keeps JSON valid")
 }
 
 /// The entries that lead up to the failure, or the first ones.

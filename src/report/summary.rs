@@ -181,6 +181,12 @@ impl Summary {
             .with_replay(&self.subject.set, self.subject.origin.as_ref())
     }
 
+    /// The first seed of the whole sweep, whichever shard this is.
+    #[cfg(feature = "native")]
+    pub(crate) fn first_seed(&self) -> u64 {
+        self.selection.seeds.first
+    }
+
     /// The scenario's name.
     pub fn name(&self) -> &str {
         &self.subject.name

@@ -66,8 +66,7 @@ pub(super) fn scenario(
         overrides: overrides.iter().map(Override::to_string).collect(),
         traces: traces.into_inner(),
     });
-    let confidential = Arc::make_mut(&mut plan.confidential);
-    variables.iter().for_each(|(name, value)| confidential.add_variable(name, value));
+    plan.add_credentials(&variables);
     plan.variables = variables.into_values().collect();
     plan.overrides = overrides.to_vec();
     plan.lines = SourceLines::read(&file, &top, text.len());

@@ -56,7 +56,7 @@ pub struct Scenario {
     pub images: BTreeMap<String, ImageBehaviour>,
     /// The files to put on the hosts, by their paths there.
     pub files: BTreeMap<String, ScenarioFile>,
-    /// The values of those files and of `[vars]` that no report may show.
+    /// The values of those files, of `[vars]` and of the steps that no report may show, as far as they are known before a run.
     pub(crate) confidential: Arc<ConfidentialValues>,
     /// The steps, in file order.
     pub steps: Vec<Step>,

@@ -69,7 +69,7 @@ impl Scenario {
         }
         let values: &mut ConfidentialValues = Arc::make_mut(&mut self.confidential);
         confidential.add_values(&contents, &|path| is_ignored(&found[path].name), values);
-        values.allow_values_in([self.source.text.as_str()]);
+        values.add_public(&self.source.text);
         Ok(())
     }
 

@@ -102,7 +102,8 @@ pub fn shrink(plan: &Scenario, options: &RunOptions, cancelled: &dyn Fn() -> boo
     let mut search = Search { original: &original, oracle, best, symptom, cancelled };
     search.run();
     let complete = !search.is_exhausted();
-    let shareable = search.without_confidential_values()?;
+    let confidential = plan.confidential_in(&outcome.session);
+    let shareable = search.without_confidential_values(&confidential, &outcome.session)?;
     let copy = |(path, file): (String, ScenarioFile)| CopiedFile { path, original: file.name, content: file.text };
     let mut shrunk = Shrunk {
         files: original.copy_names().zip(shareable.files.into_values()).map(copy).collect(),
@@ -125,7 +126,7 @@ pub fn shrink(plan: &Scenario, options: &RunOptions, cancelled: &dyn Fn() -> boo
     for CopiedFile { path, original, .. } in shrunk.files.iter().filter(|file| file.content.is_none()) {
         header += &format!("\nThe failure depends on a confidential value in {original}. Copy that file to {path}.");
     }
-    let header = plan.confidential.mask(&header);
+    let header = confidential.mask(&header);
     let header: String = header.lines().map(|line| format!("# {}\n", line.replace(char::is_control, " "))).collect();
     shrunk.text.insert_str(0, &(header + "\n"));
     Ok(shrunk)

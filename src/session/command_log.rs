@@ -43,6 +43,8 @@ pub struct CompletedCommand {
     pub(crate) effect: Effect,
     /// The index of the input line that contains the command.
     pub(crate) input: usize,
+    /// It is an arrival of a workload.
+    pub(super) is_prepared: bool,
     /// The terminal's working directory.
     pub(super) dir: String,
     pub(super) started: Time,
@@ -192,6 +194,9 @@ impl Session {
     /// Records the start of a command.
     pub(super) fn log_start(&mut self, id: TerminalId, words: Vec<String>) {
         let running = self.new_entry(id, self.terminals[id.0].host, words);
+        if !running.is_prepared {
+            self.note_command(&running.words);
+        }
         self.terminals[id.0].running = Some(Box::new(running));
     }
 
@@ -224,6 +229,7 @@ impl Session {
             words,
             effect,
             input,
+            is_prepared,
             dir,
             started,
             context,

@@ -7,6 +7,7 @@
 pub(crate) mod directive;
 pub(crate) mod experiment;
 mod file;
+pub(super) mod uploads;
 
 use super::TerminalId;
 use crate::engine::{Fingerprint, Time};

@@ -6,7 +6,7 @@ pub(super) mod output;
 pub(super) mod pace;
 pub(super) mod user_terminal;
 
-use super::Recording;
+use super::Session;
 use super::interpreter::login;
 use super::shell::LocatedError;
 use crate::docker::{Client, PreparedCommand, PromptKind};
@@ -49,9 +49,9 @@ impl Chunk {
         self.text.split_inclusive('\n').map(|line| (line, self.stderr && line.starts_with("swarmlab: ")))
     }
 
-    /// Masks the confidential values of a recording in swarmlab's own notes. What a command prints stays as on a real host.
-    pub(crate) fn mask_notes(chunks: &mut [Self], recording: impl FnOnce() -> Recording) {
-        let values = LazyCell::new(|| recording().confidential_values());
+    /// Masks the confidential values of a session in swarmlab's own notes. What a command prints stays as on a real host.
+    pub(crate) fn mask_notes(chunks: &mut [Self], session: &Session) {
+        let values = LazyCell::new(|| session.confidential_values());
         for chunk in chunks {
             let lines = chunk.lines().map(|(line, is_note)| if is_note { values.mask(line) } else { line.into() });
             chunk.text = lines.collect();

@@ -22,7 +22,7 @@ fn row(buffer: &Buffer, y: u16) -> impl Iterator<Item = (u16, &Cell)> {
 }
 
 /// Overwrites the confidential values on a screen, cell by cell.
-pub(crate) fn mask(buffer: &mut Buffer, values: &ConfidentialValues) {
+pub(super) fn mask(buffer: &mut Buffer, values: &ConfidentialValues) {
     for y in buffer.area.top()..buffer.area.bottom() {
         let mut line = String::new();
         let mut columns = Vec::new();
@@ -121,12 +121,11 @@ pub fn asciicast(lab: &mut Lab, area: Rect, until: Option<Time>, speed: u16) -> 
     let end = lab.timeline().present().world().now();
     let until = until.unwrap_or(end);
     let slice = Duration::from_nanos(1_000_000_000 / FRAME_RATE) * i64::from(speed);
-    let confidential = lab.timeline().recording().confidential_values();
+    let confidential = lab.timeline().present().confidential_values();
     let mut last: Option<Buffer> = None;
     for frame in 0..MAX_FRAMES {
         let mut buffer = Buffer::empty(area);
-        lab.show(&mut buffer);
-        mask(&mut buffer, &confidential);
+        lab.show_masked(&mut buffer, &confidential);
         let mut text = if last.is_none() { "\x1b[?25l\x1b[2J".to_owned() } else { String::new() };
         for y in area.top()..area.bottom() {
             let same = |last: &Buffer| (area.left()..area.right()).all(|x| last[(x, y)] == buffer[(x, y)]);

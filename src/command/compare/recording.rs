@@ -24,6 +24,7 @@ pub(super) fn prepare<'a>(
         return Err(format!("{file}: the incident has not been submitted, so its cause is hidden"));
     }
     let replayed = Session::replay(&recording).map_err(|error| format!("{file}: {error}"))?;
+    crate::command::masking::add_usage(&replayed.session.usage());
     if let Some(warning) = replayed.warning {
         errln!("swarmlab: {warning}");
     }

@@ -1,7 +1,6 @@
 //! Runs jobs on the session's terminals and ties its clock to the real one.
 
 use crate::command::saving::Saver;
-use crate::confidential::ConfidentialValues;
 use crate::docker::{ApiCall, BodyFormat, ResponsePart};
 use crate::engine::{Duration, Time};
 use crate::i18n::Locale;
@@ -74,8 +73,6 @@ pub struct Simulation {
     pool: Vec<TerminalId>,
     saver: Option<Saver>,
     next_save: Instant,
-    /// The secrets that clients have sent, if the session is recorded.
-    secrets: Option<ConfidentialValues>,
     /// An upper bound on the size of the recorded lines.
     typed_bytes: usize,
     recording_failed: bool,
@@ -96,7 +93,6 @@ impl Simulation {
             last_advance: Instant::now(),
             running: Vec::new(),
             pool: Vec::new(),
-            secrets: saver.as_ref().map(|_| ConfidentialValues::default()),
             saver,
             next_save: Instant::now(),
             typed_bytes: 0,
@@ -172,10 +168,7 @@ impl Simulation {
         let on_container =
             matches!(&work, Work::Api(call) if call.method != "GET" && call.target.contains("/containers/"));
         let (terminal, commands, drives_clock, timeout) = match work {
-            Work::Api(mut call) => {
-                if let Some(secrets) = &mut self.secrets {
-                    super::secrets::replace_data(&mut call, secrets);
-                }
+            Work::Api(call) => {
                 let terminal = self.api_terminal(host);
                 self.reserve_recording_space(&call.to_string());
                 if let Err(error) = self.session.call(terminal, &call) {
@@ -270,7 +263,7 @@ impl Simulation {
     /// The new output of a `ctl` job as JSON lines. The last line has its exit status.
     fn control_output(&mut self, job: &Running, timed_out: bool) -> ResponsePart {
         let mut chunks = self.session.take_output(job.terminal);
-        Chunk::mask_notes(&mut chunks, || self.session.recording());
+        Chunk::mask_notes(&mut chunks, &self.session);
         let record = |chunk: &Chunk| json!({ (if chunk.stderr { "stderr" } else { "stdout" }): chunk.text });
         let mut records = Vec::from_iter(chunks.iter().map(record));
         let (mut part, terminal) = (ResponsePart::default(), self.session.terminal(job.terminal));

@@ -44,7 +44,7 @@ impl ShellFrontend<'_> {
 
     pub(super) fn show(&self, chunks: &[Chunk]) {
         let mut chunks = chunks.to_vec();
-        Chunk::mask_notes(&mut chunks, || self.timeline.recording());
+        Chunk::mask_notes(&mut chunks, self.timeline.present());
         for chunk in chunks {
             let lines = chunk.lines().map(|(line, is_notice)| {
                 let line = if self.filters_output { filter_controls(line) } else { line.to_owned() };

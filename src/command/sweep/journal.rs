@@ -4,9 +4,10 @@
 //! from other inputs is therefore ignored, and its seed runs again.
 
 use crate::args::SweepArgs;
-use crate::command::masking::mask;
+use crate::command::masking::mask_with;
 use crate::command::results::{Destinations, is_stdout};
 use crate::scenario::sweep::{Trial, digest};
+use crate::session::Usage;
 use crate::session::path::is_stream;
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -84,9 +85,10 @@ impl Journal {
         self.finished.remove(&(scenario.to_owned(), seed))
     }
 
-    pub fn append(&mut self, scenario: &str, trial: &Trial) {
+    /// `usage` has the values that only this seed has revealed.
+    pub fn append(&mut self, scenario: &str, trial: &Trial, usage: &Usage) {
         let Some((path, file)) = &mut self.file else { return };
-        let entry = format!("{scenario} {}", mask(&trial.encode().to_string()));
+        let entry = format!("{scenario} {}", mask_with(usage, &trial.encode().to_string()));
         if let Err(error) = file.write_all(format!("{} {entry}\n", checksum(&entry)).as_bytes()) {
             warn(path, &error);
             self.file = None;

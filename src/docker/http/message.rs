@@ -25,10 +25,6 @@ impl ApiCall {
         Self { method: method.into(), target: target.into(), body: body.into(), credentials }
     }
 
-    pub(crate) fn is_about_secrets(&self) -> bool {
-        path_of(&self.target).first().is_some_and(|first| first == "secrets")
-    }
-
     /// Adds an `X-Registry-Auth` header. The call keeps only whether it holds credentials, and for which registry.
     #[must_use]
     pub fn with_registry_auth(self, header: &str) -> Self {

@@ -268,7 +268,9 @@ impl<'a> Grader<'a> {
         }
         // Only what the student has written is masked, because a password may equal a student's id. A common one, such as
         // `example`, is the lesson's own.
-        let confidential = recording.confidential_values().without_common();
+        let mut confidential = recording.confidential_values();
+        restored.session.usage().add_to(&mut confidential);
+        let confidential = confidential.without_common();
         let texts = self.texts(&restored.flow.lesson);
         let is_incident = Request::of(recording).is_some();
         let mut trials = if is_incident { Vec::new() } else { StepTrials::all(&restored, texts.as_ref(), self.locale) };

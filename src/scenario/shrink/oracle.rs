@@ -1,6 +1,7 @@
 //! Runs candidates and decides whether they fail for the same reason as the original.
 
 use super::draft::{Draft, Original, Target, mentions};
+use crate::confidential::ConfidentialValues;
 use crate::engine::{Duration, Time};
 use crate::observe::{Root, View, WorldView};
 use crate::scenario::files::ScenarioFile;
@@ -150,11 +151,12 @@ impl<'a> Oracle<'a> {
         real: &Symptom,
         text: &str,
         files: &BTreeMap<String, ScenarioFile>,
+        confidential: &ConfidentialValues,
     ) -> bool {
         let Some(mut plan) = self.load(text) else { return false };
         plan.files.clone_from(files);
         let Verdict::Fails(symptom) = self.judge(plan.clone()) else { return false };
-        let reason = self.original.plan.confidential.with_placeholders(&real.reason);
+        let reason = confidential.with_placeholders(&real.reason);
         (symptom.reason == reason || symptom.reason == real.reason)
             && symptom.attainable == real.attainable
             && (symptom.at - real.at).as_secs() == 0

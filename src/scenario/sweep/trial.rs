@@ -4,6 +4,7 @@ use super::{Ending, Fault};
 use crate::engine::{Duration, Time};
 use crate::scenario::run::{Run, RunOptions};
 use crate::scenario::{ExpectationOutcome, Measured, Observations, Scenario};
+use crate::session::Usage;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -84,15 +85,19 @@ pub struct Trial {
 
 impl Trial {
     /// Runs one seed without keeping its trace.
+    #[cfg(any(test, feature = "internals"))]
     pub fn run(plan: &Scenario, seed: u64) -> Self {
         Self::of(plan, &plan.run(&RunOptions::of_sweep(seed)))
     }
 
-    /// Like [`Self::run`], and in strict mode also checks that the run would have failed during an outage.
-    pub(crate) fn with_negative_control(plan: &Scenario, seed: u64) -> Self {
+    /// Runs one seed, and also returns what its commands have used. In strict mode, `with_control` also checks that the run
+    /// would have failed during an outage.
+    pub(crate) fn with_usage(plan: &Scenario, seed: u64, with_control: bool) -> (Self, Usage) {
         let mut outcome = plan.run(&RunOptions::of_sweep(seed));
-        plan.add_negative_control(&mut outcome);
-        Self::of(plan, &outcome)
+        if with_control {
+            plan.add_negative_control(&mut outcome);
+        }
+        (Self::of(plan, &outcome), outcome.session.usage())
     }
 
     /// Whether a stored result has what a new run would give: margins, and the negative control exactly if it is due.

@@ -105,6 +105,11 @@ pub fn write_atomically(path: &Path, content: &[u8], access: Access) -> std::io:
     Ok(())
 }
 
+/// Restricts an existing file to its owner. A stream stays as it is.
+pub fn make_private(path: &Path) -> std::io::Result<()> {
+    if is_stream(path) { Ok(()) } else { write_atomically(path, &std::fs::read(path)?, Access::Private) }
+}
+
 /// The prompt's history file.
 #[derive(Debug)]
 pub struct HistoryFile {

@@ -40,6 +40,7 @@ impl Session {
         let line = call.to_string();
         // The client takes time to start, so no part of the response exists yet.
         self.type_lines(id, &line)?;
+        self.note_upload(call);
         self.terminals[id.0].call = Some(OpenCall {
             unread: ResponsePart::default(),
             is_update: versions::is_update(&line),

@@ -7,6 +7,7 @@ use crate::i18n::t;
 use crate::observe::WorldView;
 use crate::predicate::Verdict;
 use crate::session::terminal::{FailedCommand, Process};
+use crate::session::usage::note_response;
 use crate::session::{Session, TerminalId};
 use crate::shell::Exec;
 use crate::swarm::world::event::ClientId;
@@ -135,6 +136,7 @@ impl Session {
                     Some(ClientEvent::Answer { number, answer, .. }) => {
                         if let (Ok(response), Some(running)) = (&*answer, &mut terminal.running) {
                             running.changed |= response.is_change();
+                            note_response(running, response, &self.imports.files);
                         }
                         ClientInput::Answer { request: number, answer: (*answer).clone() }
                     }
@@ -156,6 +158,7 @@ impl Session {
             match action {
                 Action::Call { request, call } => {
                     self.take_client_assumptions(id);
+                    self.note_request(id, &call);
                     self.send_api_request(id, client, request, call);
                 }
                 Action::Timer { after } => {
@@ -174,7 +177,12 @@ impl Session {
                         if let (Some(command), Ok(content)) = (&mut terminal.running, &content) {
                             command.note_file(&path, content);
                         }
-                        queue.extend(machine.handle(ClientInput::File { path, content }, now));
+                        queue.extend(
+                            machine.handle(ClientInput::File { path: path.clone(), content: content.clone() }, now),
+                        );
+                        if let Ok(content) = content {
+                            self.note_client_file(id, &path, &content);
+                        }
                     }
                 }
                 Action::Stdout(text) => self.terminals[id.0].print(&text),

@@ -226,6 +226,8 @@ pub(crate) enum Marker {
     Editor,
     /// The line reads like a directive that changes the session, but no lesson wrote it.
     PlainNote,
+    /// The line has a placeholder for the data of a secret or a config, which nothing has read.
+    Placeholder,
     /// From this line on, a server does not start if the recording lacks its settings. Earlier releases started it.
     SettingsRequired,
     /// From this line on, links behave as they did before model 1.10, so that what was done over them succeeds again.
@@ -247,6 +249,7 @@ impl Marker {
         match self {
             Self::Editor => "editor",
             Self::PlainNote => "plain note",
+            Self::Placeholder => "placeholder for unread data",
             Self::SettingsRequired => "settings required",
             Self::EarlierLinks => "links of model 1.9",
             Self::EarlierFaults => "faults of model 1.10",

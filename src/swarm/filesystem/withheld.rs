@@ -107,9 +107,15 @@ struct Table {
     log: Arc<Mutex<AccessLog>>,
 }
 
+type Watched = BTreeMap<Arc<[u8]>, bool>;
+
 /// The withheld files of a lab. Every host has the same table, since placeholders travel between hosts.
 #[derive(Clone, Default)]
-pub(crate) struct WithheldFiles(Option<Arc<Table>>);
+pub(crate) struct WithheldFiles {
+    table: Option<Arc<Table>>,
+    /// The data of secrets and configs, and whether anything has read it. All clones share it, as they share the log.
+    watched: Option<Arc<Mutex<Watched>>>,
+}
 
 /// Shows no content.
 impl fmt::Debug for WithheldFiles {
@@ -129,7 +135,7 @@ impl Eq for WithheldFiles {}
 
 impl WithheldFiles {
     fn table_mut(&mut self) -> &mut Table {
-        Arc::make_mut(self.0.get_or_insert_default())
+        Arc::make_mut(self.table.get_or_insert_default())
     }
 
     /// Adds a file, and returns its placeholder. That of a script starts with `#!` too.
@@ -147,11 +153,38 @@ impl WithheldFiles {
 
     /// An empty table with the same log, for a session that repeats the same imports.
     pub(crate) fn for_rerun(&self) -> Self {
-        Self(self.0.as_ref().map(|table| Arc::new(Table { log: table.log.clone(), ..Table::default() })))
+        let table = self.table.as_ref().map(|table| Arc::new(Table { log: table.log.clone(), ..Table::default() }));
+        Self { table, watched: None }
+    }
+
+    /// Starts to note whether anything reads a file with this content. Returns whether the hosts need the table again.
+    pub(crate) fn watch(&mut self, content: &Arc<[u8]>) -> bool {
+        let is_first = self.watched.is_none();
+        let watched = self.watched.get_or_insert_default();
+        watched.lock().unwrap_or_else(PoisonError::into_inner).entry(content.clone()).or_default();
+        is_first
+    }
+
+    fn watched(&self) -> Option<MutexGuard<'_, Watched>> {
+        Some(self.watched.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Reports that the run may depend on a content. [`Self::read`] and [`Self::check`] do so by themselves.
+    pub(crate) fn note_read(&self, content: &[u8]) {
+        if let Some(mut watched) = self.watched()
+            && let Some(was_read) = watched.get_mut(content)
+        {
+            *was_read = true;
+        }
+    }
+
+    /// Whether a [watched](Self::watch) content has been read.
+    pub(crate) fn was_read(&self, content: &[u8]) -> bool {
+        self.watched().is_some_and(|watched| watched.get(content) == Some(&true))
     }
 
     fn find<'a>(&self, stored: &'a [u8]) -> Option<(Placeholder<'a>, &WithheldFile)> {
-        let table = self.0.as_ref()?;
+        let table = self.table.as_ref()?;
         let placeholder = Placeholder::parse(stored)?;
         let file = table.files.get(placeholder.id)?;
         Some((placeholder, file))
@@ -166,7 +199,7 @@ impl WithheldFiles {
 
     /// The files that the opened recording has only by name, with their numbers.
     pub(crate) fn absent(&self) -> impl Iterator<Item = (usize, &WithheldFile)> {
-        self.0.iter().flat_map(|table| &table.files).enumerate().filter(|(_, file)| file.content.is_none())
+        self.table.iter().flat_map(|table| &table.files).enumerate().filter(|(_, file)| file.content.is_none())
     }
 
     pub(crate) fn require_settings(&mut self) {
@@ -174,7 +207,7 @@ impl WithheldFiles {
     }
 
     pub(crate) fn requires_settings(&self) -> bool {
-        self.0.as_ref().is_some_and(|table| table.requires_settings)
+        self.table.as_ref().is_some_and(|table| table.requires_settings)
     }
 
     /// Gives `reader` a copy of the table, and returns the numbers of the absent files that it needed. The copy has its
@@ -195,6 +228,7 @@ impl WithheldFiles {
 
     /// What a program gets from a file with the `stored` content. The error is a `strerror` text.
     pub(crate) fn read(&self, stored: &Arc<[u8]>) -> Result<Arc<[u8]>, String> {
+        self.note_read(stored);
         match self.find(stored) {
             Some((placeholder, WithheldFile { stand_in: Some(stand_in), .. })) => Ok(placeholder.expand(stand_in)),
             _ => self.read_exactly(stored),
@@ -214,6 +248,7 @@ impl WithheldFiles {
 
     /// Like [`Self::read`], for a condition. `None` if `stored` is no placeholder.
     pub(crate) fn check(&self, stored: &[u8]) -> Option<Result<Arc<[u8]>, String>> {
+        self.note_read(stored);
         let (placeholder, file) = self.find(stored)?;
         if file.stand_in.is_none() && file.content.is_some() {
             self.record(Access::Checked(placeholder.id));
@@ -223,7 +258,7 @@ impl WithheldFiles {
 
     /// Reports a path of a host that was looked for in vain.
     pub(crate) fn note_missing(&self, path: &str) {
-        let Some(table) = &self.0 else { return };
+        let Some(table) = &self.table else { return };
         if table.left_out.iter().any(|it| it == path || (it.ends_with('/') && path.starts_with(it))) {
             self.record(Access::Missing(path.to_owned()));
         }
@@ -231,7 +266,7 @@ impl WithheldFiles {
 
     #[inline]
     fn log(&self) -> Option<MutexGuard<'_, AccessLog>> {
-        Some(self.0.as_ref()?.log.lock().unwrap_or_else(PoisonError::into_inner))
+        Some(self.table.as_ref()?.log.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     fn record(&self, access: Access) {

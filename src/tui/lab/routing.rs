@@ -410,8 +410,7 @@ impl Lab {
     /// Saves the screen as an SVG file.
     fn save_screenshot(&mut self) {
         let mut buffer = Buffer::empty(self.size);
-        self.draw(&mut buffer);
-        export::mask(&mut buffer, &self.timeline().recording().confidential_values());
+        self.show_masked(&mut buffer, &self.timeline().present().confidential_values());
         let name = format!("swarmlab-{}.svg", self.views.snapshot.at);
         self.say(self.labels.render(&t!(ui_saved, file = name)));
         self.files.push((name, export::svg(&buffer, false)));

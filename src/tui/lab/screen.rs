@@ -1,8 +1,10 @@
 //! Asks the panes for their sizes, and draws each in its area.
 
 use super::{Focus, Lab};
+use crate::confidential::ConfidentialValues;
 use crate::i18n::{Text, t};
 use crate::tui::canvas::{Canvas, DrawResult};
+use crate::tui::export;
 use crate::tui::keymap::Action;
 use crate::tui::layout::{self, Content, Layout, Needs, Rows};
 use crate::tui::pane::header::{Header, banner::Banner};
@@ -270,6 +272,16 @@ impl Lab {
         self.catch_up();
         self.changed = false;
         self.draw(buffer)
+    }
+
+    /// Draws a picture for others. The console splits long words, so it is masked before it wraps them. Other panes wrap
+    /// only at spaces.
+    pub(crate) fn show_masked(&mut self, buffer: &mut Buffer, values: &ConfidentialValues) {
+        self.catch_up();
+        let unmasked = self.console.mask(values);
+        self.draw(buffer);
+        self.console.unmask(unmasked);
+        export::mask(buffer, values);
     }
 }
 

@@ -8,6 +8,7 @@ pub(crate) mod editing;
 mod evidence;
 mod join;
 mod journal;
+mod masking;
 mod pager;
 pub(super) mod scrollback;
 mod wide_table;

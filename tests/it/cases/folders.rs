@@ -137,11 +137,11 @@ fn an_exported_attempt_names_what_was_put_into_it() {
 
 #[test]
 #[ignore = "slow"]
-fn the_scenarios_of_a_drill_hold_no_password_and_name_an_ignored_config() {
+fn the_scenarios_of_a_drill_hold_no_password_and_no_unread_config() {
     let sandbox = planted("drill");
     let result = sandbox.run("drill app/stack.yml --only drain --seeds 1 --out out", "");
-    assert_has(&result.stderr, &format!("out {WARNING}: files/stack-config-1 (site.ini)"));
-    assert_private(&sandbox, "out/files/stack-config-1");
+    assert!(!result.stderr.contains(WARNING), "{}", result.stderr);
+    assert_eq!(sandbox.read("out/files/stack-config-1").trim(), "value-1-of-config");
     assert_dummies(&sandbox, "out", "");
 }
 

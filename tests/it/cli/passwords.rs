@@ -1,12 +1,11 @@
 //! No password reaches a file or a log that is meant for others. Every password here is a dummy.
 
+mod generated;
+mod values;
+
 use crate::support::sandbox::Sandbox;
-use crate::support::{ProcessOutput, root, sample};
+use crate::support::{ProcessOutput, root};
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine as _};
-use rand::SeedableRng as _;
-use rand::distr::{Alphanumeric, SampleString as _};
-use rand::seq::IndexedRandom as _;
-use rand_chacha::ChaCha8Rng;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -140,15 +139,15 @@ fn a_shrunk_scenario_leaves_out_a_file_whose_value_the_failure_needs() {
 }
 
 #[test]
-fn a_shrunk_scenario_keeps_a_password_that_a_step_spells_out() {
+fn a_shrunk_scenario_replaces_a_password_that_a_step_spells_out() {
     let sandbox = fixtures("typed");
     sandbox.edit(
         "leak.toml",
         "bash deploy.sh",
         "export DB_PASSWORD=example-typed && docker stack deploy -c stack.yml app",
     );
-    sandbox.run("run leak.toml --out failures --shrink", "");
-    assert!(sandbox.read("failures/leak.min.toml").contains("example-typed"));
+    job(&sandbox, "run leak.toml --out failures --shrink", &[]);
+    assert_eq!(leaks(&sandbox, &["example-typed"]), BTreeSet::from(["leak.toml".to_owned()]));
     assert_eq!(failures(&sandbox, "failures/leak.min.toml"), failures(&sandbox, "leak.toml"));
 }
 
@@ -224,176 +223,4 @@ fn a_recording_with_a_typed_password_is_for_its_owner_and_says_so() {
     assert_for_owner(&sandbox, "set.rec");
     let ordinary = sandbox.run("shell --record plain.rec", "docker swarm join-token -q worker > /dev/null\n");
     assert_eq!(ordinary.stderr, "");
-}
-
-/// A project whose passwords stand in every place that we know of.
-struct Project {
-    sandbox: Sandbox,
-    /// The random part of each password.
-    cores: Vec<String>,
-    variable: String,
-}
-
-impl Project {
-    fn generate(seed: u64) -> Self {
-        let mut random = ChaCha8Rng::seed_from_u64(seed);
-        let cores = Vec::from_iter((0..8).map(|_| format!("7{}", Alphanumeric.sample_string(&mut random, 11))));
-        let mut password = |index: usize| {
-            let noise = ["", "-", "<b>", "&", "%41", "=", "é", "+/", "!#"].choose(&mut random).unwrap();
-            format!("{}{noise}{}", &cores[index][..4], cores[index])
-        };
-        let [database, token, unnamed, secret, variable] = [0, 1, 2, 3, 4].map(&mut password);
-        let [url, command, unread] = [&cores[5], &cores[6], &cores[7]];
-        let newline = ["\n", "\r\n"].choose(&mut random).unwrap();
-        let story = [
-            "kill app_db.1",
-            "kill m1",
-            "docker service update -d --image broken:1 app_db; wait 9s; docker service rollback -d app_db",
-            "docker service update -d --update-failure-action rollback --image broken:1 app_db",
-        ];
-        let story = story[seed as usize % story.len()];
-        let order = ["stop-first", "start-first"].choose(&mut random).unwrap();
-
-        let sandbox = Sandbox::empty(&format!("passwords-seed-{seed}"));
-        sandbox.write(
-            "deploy/prod.env",
-            &format!("DB_PASSWORD='{database}'\nREGISTRY_TOKEN='{token}'\nMAILER='{unnamed}'\n"),
-        );
-        sandbox.write("deploy/app.env", &format!("DATABASE_URL=mysql://app:{url}@db/app{newline}MODE=fast{newline}"));
-        sandbox.write("deploy/staging.env", &format!("DB_PASSWORD={unread}{newline}"));
-        sandbox.write("deploy/signing.txt", &format!("{secret}\n"));
-        sandbox.write("deploy/deploy.sh", SCRIPT);
-        sandbox.write("deploy/stack.yml", &STACK.replace("LITERAL", command).replace("ORDER", order));
-        sandbox.write("test.toml", &SCENARIO.replace("STORY", story));
-        Self { sandbox, cores, variable }
-    }
-
-    fn run(&self, line: &str, statuses: &[i32]) {
-        let variables = [("DB_PASSWORD", self.variable.as_str()), ("MAILER", &self.cores[2])];
-        let output = job(&self.sandbox, line, &variables);
-        assert!(statuses.contains(&output.status.unwrap()), "{line}: {}{}", output.stdout, output.stderr);
-    }
-}
-
-const SCRIPT: &str = r#"set -a; . ./prod.env; set +a
-docker login -u ci -p "$REGISTRY_TOKEN"
-docker stack deploy -c stack.yml app
-docker service update -d --env-add "MAILER=$MAILER" app_worker
-"#;
-
-const STACK: &str = r#"services:
-  db:
-    image: mysql:8
-    environment: { MYSQL_ROOT_PASSWORD: "${DB_PASSWORD}" }
-    healthcheck: { test: [CMD, mysql, -uroot, "-p${DB_PASSWORD}", -e, select 1] }
-    volumes: ["data:/var/lib/mysql"]
-  cache:
-    image: redis:7
-    command: redis-server --requirepass LITERAL
-    healthcheck: { test: redis-cli -a LITERAL ping, interval: 5s }
-    deploy: { update_config: { order: ORDER, failure_action: rollback } }
-  worker:
-    image: acme/worker:1
-    env_file: app.env
-    secrets: [signing]
-    deploy: { update_config: { order: ORDER } }
-    healthcheck: { test: [CMD, check-mail, "${MAILER}"] }
-secrets: { signing: { file: signing.txt } }
-volumes: { data: {} }
-"#;
-
-const SCENARIO: &str = r#"format = 1
-name = "test"
-duration = "2m"
-strict = false
-cluster = { managers = 1 }
-files = { deploy = "deploy" }
-vars = { API_KEY = "none", least = 1 }
-images."broken:1".exits = 1
-
-[[step]]
-at = "0s"
-run = "cd deploy && bash deploy.sh && docker run -d -e 'K=$API_KEY' nginx"
-
-[[step]]
-name = "look"
-at = "70s"
-run = """
-docker service inspect app_db app_worker
-docker ps; docker ps --no-trunc
-docker exec $(docker ps -qf name=app_worker) sh -c 'env; cat /run/secrets/signing; base64 /run/secrets/signing'
-"""
-
-[[step]]
-at = "90s"
-run = "STORY"
-
-[[expect]]
-from = "80s"
-always = 'services["app_db"].live >= $least'
-
-[[output]]
-step = "look"
-contains = "MODE=fast"
-"#;
-
-#[test]
-#[ignore = "slow"]
-fn only_a_recording_that_has_read_a_password_holds_it() {
-    for seed in sample(0..6, 6) {
-        let project = Project::generate(seed);
-        let set = format!("--set API_KEY={}", project.variable);
-        for (name, least, status) in [("passed", 0, 0), ("failed", 1, 1)] {
-            let test = format!("test.toml {set} --set least={least}");
-            let reports =
-                |kind: &str| format!("--json {name}/{kind}.json --junit {name}/{kind}.xml --report {name}/{kind}.html");
-            let tables = format!("--tasks {name}/tasks.csv --series {name}/series.csv");
-            project.run(
-                &format!(
-                    "run {test} --verbose --trace {name}/trace.jsonl {tables} {} --out {name}/run --shrink",
-                    reports("run")
-                ),
-                &[status],
-            );
-            project.run(
-                &format!("sweep {test} --seeds 1..2 --shard 1/1 {} --out {name}/sweep", reports("shard")),
-                &[status],
-            );
-            project.run(&format!("merge {name}/shard.json {}", reports("merged")), &[status]);
-            project.run(&format!("run {test} --json -"), &[status]);
-        }
-        assert_eq!(failures(&project.sandbox, "failed/run/test.min.toml"), failures(&project.sandbox, "test.toml"));
-        let compare = "--seeds 1..1 --policy swarm --policy binpack --json c.json --csv c.csv --report c.html";
-        project.run(&format!("compare test.toml {set} {compare}"), &[0, 1]);
-        project.run(&format!("run test.toml {set} --set output.1.contains=absent --junit output.xml"), &[1]);
-        project.run(&format!("run test.toml {set} --set nothing=1"), &[2]);
-        project.run("check test.toml", &[0]);
-        project.run(&format!("why test.toml {set} --at 95s app_db"), &[0]);
-        project.run("new copy/test --from test.toml", &[0]);
-        for format in ["txt", "svg", "ans", "cast"] {
-            project.run(&format!("shot test.toml --at 70s --until 74s --size 200x100 -o shot.{format}"), &[0]);
-        }
-        let drill = "--seeds 1..1 --only update --json d.json --junit d.xml --report d.html --sarif d.sarif --patch d.patch --out drill";
-        project.run(&format!("drill deploy/stack.yml --verbose {drill}"), &[0, 1]);
-        project.run("incident --from-stack deploy/stack.yml --course course", &[0]);
-        project.run("incident --course course --seed 1 --plain --record incident.rec", &[0]);
-        assert!(!shows(&project.sandbox.read("incident.rec"), &project.cores), "seed {seed}");
-        project.sandbox.write("script.sh", "cd /vagrant; bash deploy.sh; wait 1m\n");
-        project.run("shell --managers 1 --workers 0 --share deploy script.sh --record lab.rec", &[0]);
-        project.run(&format!("compare lab.rec {compare}"), &[0, 1]);
-        project.run("why lab.rec app_worker", &[0]);
-        project.run("shot lab.rec", &[0]);
-        project.run("lesson record lab.rec own", &[0]);
-
-        let recordings = leaks(&project.sandbox, &project.cores);
-        assert!(
-            recordings.contains("lab.rec") && recordings.iter().all(|name| name.ends_with(".rec")),
-            "seed {seed}: {recordings:?}"
-        );
-        recordings.iter().for_each(|name| assert_for_owner(&project.sandbox, name));
-        assert_eq!(leaks(&project.sandbox, &project.cores[7..]), BTreeSet::new(), "seed {seed}: an unread file");
-        for (name, text) in files_in(&project.sandbox.0, "").iter().filter(|(name, _)| name.ends_with(".json")) {
-            assert!(text.parse::<Value>().is_ok(), "seed {seed}: {name}");
-        }
-    }
 }

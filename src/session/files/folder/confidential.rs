@@ -3,8 +3,8 @@
 use super::kinds::{self, Role};
 use super::manifest::MANIFEST_FILE;
 use super::{descent, split};
-use crate::confidential::ConfidentialValues;
 use crate::confidential::credentials::{self, Credential};
+use crate::confidential::{ConfidentialValues, is_env_file};
 use crate::docker::compose::{self, Variables};
 use crate::encoding;
 use crate::swarm::filesystem::tree::normalize_path;
@@ -14,16 +14,18 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Words in the names of files and folders.
 const CONFIDENTIAL_WORDS: &str = "apikey credential credentials creds env envrc htpasswd kdbx kubeconfig netrc npmrc \
     pass passwd password passwords pgpass pw pypirc secret secrets tfstate tfvars token tokens";
-/// Extensions of templates, documents and source code, whose names say nothing about their content.
-const PUBLIC_EXTENSIONS: &str =
-    "c cs css dist example go h html java js jsx kt md php pub py rb rs sample sh ts tsx vue";
+const TEMPLATE_EXTENSIONS: &str = "dist example sample";
+/// Extensions of documents and source code, whose names say nothing about their content.
+const CODE_EXTENSIONS: &str = "c cs css go h html java js jsx kt md php pub py rb rs sh ts tsx vue";
 /// Credentials are looked for in this many bytes of a file whose name does not suggest any.
 const SEARCHED_BYTES: usize = 32 << 10;
 
-/// Why a file looks confidential.
-#[derive(Clone, Copy, PartialEq, Eq)]
+/// Why a file looks confidential, the strongest reason first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Sign {
-    /// It is a key, an env file or a secret, so any value in it may be confidential.
+    /// A stack uses it as a secret or an env file.
+    Use,
+    /// It looks like a key, an env file or a secret, so any value in it may be confidential.
     Kind,
     /// It is a configuration with a credential.
     Content,
@@ -39,6 +41,10 @@ fn sign_of(path: &str, content: &[u8]) -> Option<Sign> {
     if kinds::holds_private_key(path, content) || kinds::is_recording(content) {
         return Some(if is_code { Sign::Content } else { Sign::Kind });
     }
+    let text = encoding::decode_lossy(&content[..content.len().min(SEARCHED_BYTES)]);
+    if is_env_file(&text) && !kinds::has_extension(path, TEMPLATE_EXTENSIONS) {
+        return Some(Sign::Kind);
+    }
     if is_code {
         return None;
     }
@@ -50,16 +56,16 @@ fn sign_of(path: &str, content: &[u8]) -> Option<Sign> {
     {
         return Some(Sign::Kind);
     }
-    let text = encoding::decode_lossy(&content[..content.len().min(SEARCHED_BYTES)]);
     let is_variable =
         |it: &Credential<'_>| !it.name.contains(char::is_lowercase) && text.contains(&format!("{}=", it.name));
     let found = credentials::find(&text);
     found.first().map(|_| if found.iter().any(is_variable) { Sign::Kind } else { Sign::Content })
 }
 
-/// Whether a file is a stack file, a script, source code or a document.
+/// Whether a file is a stack file, a script, source code, a template or a document.
 fn is_code(path: &str, content: &[u8]) -> bool {
-    kinds::has_extension(path, PUBLIC_EXTENSIONS) || Role::of(path, content).is_some()
+    [CODE_EXTENSIONS, TEMPLATE_EXTENSIONS].iter().any(|list| kinds::has_extension(path, list))
+        || Role::of(path, content).is_some()
 }
 
 /// Those of some files that look confidential, or that a stack among them uses as a secret or an env file.
@@ -74,15 +80,15 @@ impl<'a> ConfidentialFiles<'a> {
         for (path, content) in files.iter().filter(|(path, _)| !is_exempt(path)) {
             let original = kinds::original_of(path);
             let is_secret = secrets.contains(&normalize_path(original));
-            let sign = if is_secret { Some(Sign::Kind) } else { sign_of(original, content) };
+            let sign = if is_secret { Some(Sign::Use) } else { sign_of(original, content) };
             signs.extend(sign.map(|sign| (*path, sign)));
         }
         Self { signs }
     }
 
-    /// Adds a file that is known to be a secret for another reason.
+    /// Adds a file that looks like a secret for another reason.
     pub(crate) fn insert(&mut self, path: &'a str) {
-        self.signs.insert(path, Sign::Kind);
+        self.signs.entry(path).and_modify(|sign| *sign = Sign::Kind.min(*sign)).or_insert(Sign::Kind);
     }
 
     pub(crate) fn contains(&self, path: &str) -> bool {
@@ -97,11 +103,11 @@ impl<'a> ConfidentialFiles<'a> {
         is_ignored: &dyn Fn(&str) -> bool,
         values: &mut ConfidentialValues,
     ) {
-        let mut public = Vec::new();
         for (path, content) in files.iter().filter(|(path, content)| !is_exempt(path) && !kinds::is_binary(content)) {
             let text = encoding::decode_lossy(content);
             let name = split(path).1;
             match self.signs.get(path) {
+                Some(Sign::Use) => values.add_secret(name, &text),
                 Some(Sign::Kind) => values.add_file(name, &text),
                 None if content.len() <= SEARCHED_BYTES && !is_code(path, content) && is_ignored(path) => {
                     values.add_doubtful_file(name, &text);
@@ -110,11 +116,10 @@ impl<'a> ConfidentialFiles<'a> {
                     if sign.is_some() || Role::of(path, content).is_some() {
                         values.add_credentials(&text);
                     }
-                    public.push(text);
+                    values.add_public(&text);
                 }
             }
         }
-        values.allow_values_in(public.iter().map(AsRef::as_ref));
     }
 }
 

@@ -180,7 +180,9 @@ impl Entry {
 
     /// Whether this is the input `earlier`, perhaps with the content of files that have been read since.
     pub(crate) fn covers(&self, earlier: &Self) -> bool {
-        let Some(old) = earlier.withholding_folder().and_then(unpack) else { return self == earlier };
+        let Some(old) = earlier.withholding_folder().and_then(unpack) else {
+            return self == earlier || self.fills_placeholder_of(earlier);
+        };
         let Some(new) = self.withholding_folder().and_then(unpack) else { return false };
         self.with_content(Arc::default()) == earlier.with_content(Arc::default())
             && new.len() == old.len()

@@ -6,6 +6,7 @@ use super::manifest::{MANIFEST_FILE, Outcome};
 use super::pack::unpack;
 use super::{IGNORE_FILE, IgnoreRules, Manifest, NAMED_FILES, descent, name_list, printable, split};
 use crate::confidential::{ConfidentialValues, credentials, is_common, is_placeholder};
+use crate::docker::{ApiCall, Upload};
 use crate::encoding;
 use crate::i18n::{Text, t};
 use crate::session::shell::{LabCommand, lab_command, parse_script};
@@ -97,13 +98,15 @@ impl Recording {
         }
         for line in self.typed_lines(0).map(|(_, line)| line).chain(self.overrides()) {
             for credential in credentials::find(line).into_iter().filter(|it| !is_common(&line[it.value.clone()])) {
-                values.add_variable(credential.name, &line[credential.value]);
+                values.add_credential(credential.name, &line[credential.value]);
             }
         }
         let files = borrowed(&files);
         let is_ignored = |path: &str| exclusions.excluded_part(path).is_some();
         ConfidentialFiles::among(&files).add_values(&files, &is_ignored, &mut values);
-        values.allow_values_in(self.typed_lines(0).map(|(_, line)| line));
+        // The line of an API call was not typed, and has whatever its client has read from an env file.
+        let typed = self.typed_lines(0).map(|(_, line)| line).filter(|line| !ApiCall::is_line(line));
+        typed.for_each(|line| values.add_public(line));
         values
     }
 
@@ -158,12 +161,12 @@ pub(crate) struct Scanner {
 impl Scanner {
     /// See [`Recording::confidential_parts`].
     pub(crate) fn confidential_parts(&mut self, recording: &Recording) -> Vec<String> {
-        let imports =
-            recording.inputs.iter().filter(|it| matches!(it.input, Input::Put { .. } | Input::LocalFile { .. }));
+        let imports = recording.inputs.iter().filter(|entry| has_content(entry));
         if imports.clone().ne(&self.imports) {
             self.imports = imports.cloned().collect();
             let (files, private) = recording.imports();
             self.files = confidential_among(&files, private);
+            self.files.extend(BTreeSet::from_iter(self.imports.iter().filter_map(uploaded_name)));
         }
         let first = match &self.last_line {
             Some((index, line)) if recording.typed_lines(*index).next() == Some((*index, line)) => index + 1,
@@ -178,6 +181,25 @@ impl Scanner {
         self.last_line = recording.typed_lines(0).last().map(|(index, line)| (index, line.to_owned()));
         [self.files.clone(), recording.embedded_traces(), self.credentials.iter().cloned().collect()].concat()
     }
+}
+
+/// Whether an input may carry a file, a secret or a config.
+fn has_content(entry: &Entry) -> bool {
+    match &entry.input {
+        Input::Put { .. } | Input::LocalFile { .. } => true,
+        Input::Typed { text, .. } => ApiCall::may_upload(text),
+        Input::Open { .. } | Input::Resize { .. } | Input::Interrupt { .. } => false,
+    }
+}
+
+/// Names the secret or the config whose data an API call has, as in `secret db`.
+fn uploaded_name(entry: &Entry) -> Option<String> {
+    let Upload::Valid(kind, spec) = entry.api_call().filter(|_| !entry.has_placeholder())?.upload()? else {
+        return None;
+    };
+    // Model 1.13 replaced every secret, and marked no line.
+    let has_data = !spec.data.is_empty() && !str::from_utf8(&spec.data).is_ok_and(is_placeholder);
+    has_data.then(|| format!("{} {}", kind.noun(), spec.name))
 }
 
 fn borrowed<'a>(files: &'a [Imported<'a>]) -> Vec<(&'a str, &'a [u8])> {

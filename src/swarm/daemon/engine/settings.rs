@@ -21,7 +21,7 @@ impl Engine {
     pub(in crate::swarm) fn expand_templates(&mut self, task: TaskKey, node: &NodeDescription, store: Option<&State>) {
         let Some((_, task)) = self.preparing.get(&task) else { return };
         let service = store.and_then(|store| store.services.get(task.service));
-        self.provision.expand(task, node, service.map(|service| &service.spec.api.labels));
+        self.provision.expand(task, node, service.map(|service| &service.spec.api.labels), self.paths.withheld());
     }
 
     /// `docker update --cpus`. A task's container changes its own copy of the spec, so the managers do not notice.

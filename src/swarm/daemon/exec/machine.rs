@@ -152,6 +152,8 @@ impl System for Machine<'_> {
         self.check_search(path)?;
         match self.file(path) {
             Some(file) if self.file_permissions(path, &file).is_none_or(|known| self.user.can(READ, known, false)) => {
+                // The program may copy it and append to the copy.
+                self.files.cx.engine.paths.withheld().note_read(&file.content);
                 Ok(file.content)
             }
             Some(_) => Err(DENIED.into()),

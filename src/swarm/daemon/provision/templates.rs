@@ -3,6 +3,8 @@
 use super::Provision;
 use crate::swarm::api::template::expand;
 use crate::swarm::api::{ContainerSpec, FileTarget, Labels};
+use crate::swarm::filesystem::withheld::WithheldFiles;
+use crate::swarm::object::StoredFile;
 use crate::swarm::object::{FileKey, FileKind, NodeDescription, Task};
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -40,11 +42,12 @@ impl Provision {
         task: &Task,
         node: &NodeDescription,
         service_labels: Option<&Labels>,
+        reads: &WithheldFiles,
     ) {
         let spec = &task.spec.api.container_spec;
         let is_templated = |kind, id| self.file(kind, id).is_some_and(|file| !file.spec.templating.is_empty());
         if expand::has_templates(spec) || references(spec).any(|(kind, id, _)| is_templated(kind, id)) {
-            let expansion = self.expansion(spec, &context(task, node, service_labels));
+            let expansion = self.expansion(spec, &context(task, node, service_labels), reads);
             let expansion = expansion.unwrap_or_else(|error| Expansion { error: Some(error), ..Expansion::default() });
             self.expansions.insert(task.key, expansion);
         }
@@ -55,7 +58,11 @@ impl Provision {
         self.expansions.get(&task.key)?.spec.clone()
     }
 
-    fn expansion(&self, spec: &ContainerSpec, context: &Value) -> Result<Expansion, String> {
+    fn expansion(&self, spec: &ContainerSpec, context: &Value, reads: &WithheldFiles) -> Result<Expansion, String> {
+        let text_of = |file: &StoredFile| {
+            reads.note_read(&file.spec.data);
+            String::from_utf8_lossy(&file.spec.data).into_owned()
+        };
         // As in SwarmKit, these functions return variables, secrets and configs without expanding them.
         let lookup = |function: &str, name: &str| -> Result<String, String> {
             if function == "env" {
@@ -65,7 +72,7 @@ impl Provision {
             let found = references(spec).find(|(kind, _, target)| kind.noun() == function && target.name == name);
             let file = found.and_then(|(kind, id, _)| self.file(kind, id));
             let file = file.ok_or_else(|| format!("{function} target {name} not found"))?;
-            Ok(String::from_utf8_lossy(&file.spec.data).into_owned())
+            Ok(text_of(file))
         };
         // The agent does not pass the node's description to the templates of secrets and configs.
         let mut payload_context = context.clone();
@@ -75,7 +82,7 @@ impl Provision {
         for file in references(spec).filter_map(|(kind, id, _)| self.file(kind, id)) {
             let text = match &*file.spec.templating {
                 "" => continue,
-                "golang" => expand::text(&String::from_utf8_lossy(&file.spec.data), &payload_context, Some(&lookup))
+                "golang" => expand::text(&text_of(file), &payload_context, Some(&lookup))
                     .map_err(|error| error.replace("*template.Context", "*template.PayloadContext")),
                 _ => Err("unrecognized template type".into()),
             };

@@ -46,6 +46,15 @@ impl Pager {
         !text.contains('\x1b') && self.text.len() <= MAX_BYTES
     }
 
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// A pager at the same place of another text.
+    pub fn with_text(&self, text: String) -> Self {
+        Self { text, layout: OnceLock::new(), query: self.query.clone(), ..*self }
+    }
+
     pub fn invalidate(&mut self) {
         self.layout = OnceLock::new();
     }

@@ -155,11 +155,13 @@ fn a_recording_over_the_size_limit_replaces_nothing() {
 #[test]
 #[ignore = "slow"]
 fn screenshots_drills_and_shrunk_scenarios_guard_an_ignored_file() {
-    let stack = format!("{WEB}    configs: [c]\nconfigs:\n  c: {{ file: notes.md }}\n");
+    // A drill copies only a config that the model reads.
+    const SITE: &str = "/etc/nginx/conf.d/notes.conf";
+    let stack = format!("{WEB}    configs: [{{ source: c, target: {SITE} }}]\nconfigs:\n  c: {{ file: notes.md }}\n");
     let scenario = "format = 1\nname = 's'\nduration = '10s'\ncluster = { managers = 1, workers = 1 }\n\
         files = { n = 'notes.md' }\nstep = [{ at = '1s', run = 'grep -q notes n && kill w1' }]\n\
         expect = [{ always = 'truth.hosts.all(h, h.up)' }]\n";
-    let files = [(".gitignore", "*.md"), ("notes.md", "DUMMY_notes\n"), ("stack.yml", &stack), ("s.toml", scenario)];
+    let files = [(".gitignore", "*.md"), ("notes.md", "#DUMMY_notes\n"), ("stack.yml", &stack), ("s.toml", scenario)];
     let sandbox = project("guarded", &files);
     share(&sandbox, "cat notes.md");
     for (line, file) in [

@@ -1,7 +1,8 @@
 //! Registry credentials take effect, but are never recorded.
 
 use super::{Server, service};
-use base64::prelude::{BASE64_URL_SAFE, Engine as _};
+use crate::support::program;
+use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE, Engine as _};
 use serde_json::{Value, json};
 use swarmlab::internals::session::{Recording, Session};
 
@@ -15,6 +16,11 @@ fn private_registry() -> Server {
     let server = Server::start();
     server.run(&format!("image {IMAGE} needs_login"));
     server
+}
+
+fn assert_replays(text: &str) {
+    let recording = Recording::parse(text).unwrap();
+    assert_eq!(Some(Session::replay(&recording).unwrap().session.fingerprint()), recording.fingerprint);
 }
 
 fn call_as(server: &Server, auth: &Value, line: &str, body: &Value) -> u16 {
@@ -87,7 +93,7 @@ fn a_committed_image_is_pushed_only_with_credentials() {
 }
 
 #[test]
-fn a_recorded_server_replaces_the_data_of_a_secret_and_names_a_password_that_it_must_keep() {
+fn a_recording_lacks_an_unread_secret_and_replays_without_it() {
     let mut server = Server::start();
     let data = BASE64_URL_SAFE.encode("example-secret");
     let create =
@@ -107,6 +113,78 @@ fn a_recorded_server_replaces_the_data_of_a_secret_and_names_a_password_that_it_
     let recording = std::fs::read_to_string(server.path("lab.rec")).unwrap();
     assert!(!recording.contains(data.trim_end_matches('=')) && !recording.contains("example-secret"));
     assert!(recording.contains("example-variable"));
+    assert_replays(&recording);
     let mode = std::os::unix::fs::PermissionsExt::mode(&server.path("lab.rec").metadata().unwrap().permissions());
     assert_eq!(mode & 0o777, 0o600);
+}
+
+#[test]
+fn a_recording_changes_no_run_and_keeps_only_the_secrets_and_configs_that_were_read() {
+    let mut server = Server::start();
+    let files = [
+        ("secret", "site", "server { listen 80; location / { return 200 \"hello\"; } }\n", true),
+        ("secret", "mounted", "example-mounted\n", false),
+        ("secret", "printed", "example-printed", true),
+        ("secret", "checked", "example-checked", true),
+        ("secret", "templated", "example-templated", true),
+        ("config", "template", "{{ secret \"templated\" }}", true),
+        ("config", "redis", "requirepass example-password\n", false),
+        ("config", "inspected", "example-inspected", true),
+    ];
+    let mut container = json!({ "Image": "nginx:1.27", "Secrets": [], "Configs": [] });
+    for (kind, name, data, _) in files {
+        let templating = (name == "template").then(|| json!({ "Name": "golang" }));
+        let spec = json!({ "Name": name, "Data": BASE64_STANDARD.encode(data), "Templating": templating });
+        let id = server.post(&format!("/{kind}s/create"), &spec).1["ID"].clone();
+        let target = if name == "site" { "/etc/nginx/conf.d/default.conf" } else { name };
+        let key = if kind == "secret" { "Secret" } else { "Config" };
+        let file = json!({ "Name": target, "UID": "0", "GID": "0", "Mode": 0o444 });
+        let reference = json!({ "File": file, format!("{key}ID"): id, format!("{key}Name"): name });
+        container[format!("{key}s")].as_array_mut().unwrap().push(reference);
+    }
+    let mut spec = service("web", container);
+    spec["Mode"] = json!({ "Global": {} });
+    spec["EndpointSpec"] = json!({ "Ports": [{ "TargetPort": 80, "PublishedPort": 80 }] });
+    assert_eq!(server.post("/services/create", &spec).0, 201);
+    assert_eq!(server.run("wait 30s; curl -s m1:80").trim(), "hello");
+    assert_eq!(server.get("/configs/redis")["Spec"]["Data"], BASE64_STANDARD.encode(files[6].2));
+    // The file is saved once a second, so that it has held placeholders for what is read next.
+    while !std::fs::read_to_string(server.path("lab.rec")).unwrap().contains("wait 30s") {
+        server.get("/nodes");
+    }
+    assert_eq!(server.run("docker exec $(docker ps -q) cat /run/secrets/printed"), "example-printed");
+    server.run(r#"wait until truth.containers.exists(c, c.files["/run/secrets/checked"].contains("-checked"))"#);
+    assert!(server.run("docker config inspect --pretty inspected").contains("example-inspected"));
+
+    server.process.wait().unwrap();
+    let text = std::fs::read_to_string(server.path("lab.rec")).unwrap();
+    for (_, name, data, is_kept) in files {
+        assert_eq!(text.contains(&BASE64_STANDARD.encode(data)), is_kept, "{name}");
+    }
+    assert_replays(&text);
+    assert!(!server.path("lab.rec~").exists());
+    let copy = program(&["shot", "lab.rec", "-o", "shot.txt"]).current_dir(&server.folder).output().unwrap();
+    let named = String::from_utf8_lossy(&copy.stderr);
+    assert!(named.contains("config inspected") && !named.contains("redis") && !named.contains("mounted"), "{named}");
+}
+
+#[test]
+fn the_recording_of_a_server_is_private_whatever_it_holds() {
+    let mut server = Server::start();
+    server.run("wait 1s");
+    server.process.wait().unwrap();
+    let mode = std::os::unix::fs::PermissionsExt::mode(&server.path("lab.rec").metadata().unwrap().permissions());
+    assert_eq!(mode & 0o777, 0o600);
+}
+
+#[test]
+fn a_picture_of_a_server_hides_the_variables_of_its_clients() {
+    let mut server = Server::start();
+    let spec = service("web", json!({ "Image": "nginx", "Env": ["STRIPE_LIVE=q8Zr4kLm0Xw2Tt9v"] }));
+    assert_eq!(server.post("/services/create", &spec).0, 201);
+    server.run("docker service inspect --pretty web");
+    server.process.wait().unwrap();
+    let shot = program(&["shot", "lab.rec", "--size", "120x150"]).current_dir(&server.folder).output().unwrap();
+    let screen = String::from_utf8_lossy(&shot.stdout);
+    assert!(screen.contains("STRIPE_LIVE=*") && !screen.contains("q8Zr4"), "{screen}");
 }
