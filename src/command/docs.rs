@@ -148,14 +148,17 @@ pub fn docs(page: Option<&str>) -> u8 {
 
 /// The end of the error for an unknown name: a name that may have been meant, and the pages that mention it.
 fn advice(name: &str) -> String {
+    let query = Query::new(name);
+    let (mentions, titles) = (query.mentions(), query.similar_titles());
     let names = REFERENCES.iter().map(|(name, ..)| *name).chain(Page::all().map(Page::name));
     let aliases = Page::all().flat_map(Page::aliases).copied();
-    let mut out = match nearest(name, names.chain(aliases)) {
+    // A word that the manual uses is no misspelling of another page's name.
+    let meant = nearest(name, names.chain(aliases));
+    let meant = meant.filter(|meant| mentions.first().is_none_or(|best| best.page.name() == *meant));
+    let mut out = match meant {
         Some(suggestion) => format!("; did you mean `{suggestion}`?\n"),
         None => "\n".to_owned(),
     };
-    let query = Query::new(name);
-    let (mentions, titles) = (query.mentions(), query.similar_titles());
     if !mentions.is_empty() {
         out += &suggestions("These pages mention it, best match first", &mentions);
     } else if !titles.is_empty() {

@@ -55,3 +55,10 @@ fn nothing_is_suggested_for_what_no_page_mentions() {
         assert_eq!(suggestions(name), [""; 0], "{name}");
     }
 }
+
+#[test]
+#[ignore = "slow"]
+fn only_a_word_that_no_page_uses_is_taken_for_a_misspelling() {
+    assert!(run_program(&["docs", "conformanse"]).stderr.contains("`conformance`"));
+    assert!(!run_program(&["docs", "performance"]).stderr.contains("conformance"));
+}
