@@ -235,7 +235,8 @@ fn only_a_recording_that_has_read_a_password_holds_it() {
         project.run("incident --from-stack deploy/stack.yml --course course", &[0]);
         project.run("incident --course course --seed 1 --plain --record incident.rec", &[0]);
         assert!(!shows(&project.sandbox.read("incident.rec"), &project.cores), "seed {seed}");
-        project.sandbox.write("script.sh", "cd /vagrant; bash deploy.sh; wait 1m\n");
+        // A shell is the user's own terminal, on which `echo` prints what it would on a real host.
+        project.sandbox.write("script.sh", "cd /vagrant; bash deploy.sh >/dev/null; wait 1m\n");
         project.run("shell --managers 1 --workers 0 --share deploy script.sh --record lab.rec", &[0]);
         project.run(&format!("compare lab.rec {compare}"), &[0, 1]);
         project.run("why lab.rec app_worker", &[0]);
