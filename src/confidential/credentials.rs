@@ -360,7 +360,7 @@ fn in_url(word: Word<'_>) -> Option<Credential<'_>> {
 pub(super) fn password_in<'a>(scheme: &str, user: &'a str) -> Option<&'a str> {
     match user.split_once(':') {
         Some((_, password)) => Some(password),
-        None => Some(user).filter(|_| !scheme.ends_with("ssh") && (scheme.contains("redis") || !is_common(user))),
+        None => (!scheme.ends_with("ssh") && (scheme.contains("redis") || !is_common(user))).then_some(user),
     }
 }
 
