@@ -43,8 +43,6 @@ pub struct CompletedCommand {
     pub(crate) effect: Effect,
     /// The index of the input line that contains the command.
     pub(crate) input: usize,
-    /// It is an arrival of a workload.
-    pub(super) is_prepared: bool,
     /// The terminal's working directory.
     pub(super) dir: String,
     pub(super) started: Time,
@@ -194,7 +192,7 @@ impl Session {
     /// Records the start of a command.
     pub(super) fn log_start(&mut self, id: TerminalId, words: Vec<String>) {
         let running = self.new_entry(id, self.terminals[id.0].host, words);
-        if !running.is_prepared {
+        if !self.terminals[id.0].runs_arrival() {
             self.note_command(&running.words);
         }
         self.terminals[id.0].running = Some(Box::new(running));
@@ -229,7 +227,6 @@ impl Session {
             words,
             effect,
             input,
-            is_prepared,
             dir,
             started,
             context,

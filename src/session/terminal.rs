@@ -158,6 +158,8 @@ pub(super) struct QueuedInput {
     pub lines: Arc<[(usize, EventId)]>,
     /// The command of a [`PreparedLine`], taken when its client starts.
     pub prepared: Option<PreparedCommand>,
+    /// It was such a line, which only the arrival of a workload is.
+    is_arrival: bool,
 }
 
 /// The state of a foreground command that spans virtual time.
@@ -367,7 +369,13 @@ impl Terminal {
         self.untrusted = std::mem::take(&mut self.next_untrusted) || (self.untrusted && !self.is_idle());
         if let Some(PreparedLine { words, command }) = prepared {
             let list = Some(List::of_words(words, source));
-            return self.inputs.push_back(QueuedInput { index, list, lines, prepared: Some(command) });
+            return self.inputs.push_back(QueuedInput {
+                index,
+                list,
+                lines,
+                prepared: Some(command),
+                is_arrival: true,
+            });
         }
         thread_local! {
             // Every run of a sweep types the same lines.
@@ -382,7 +390,11 @@ impl Terminal {
             self.announce(error.report(source));
             Arc::default()
         });
-        self.inputs.push_back(QueuedInput { index, list: Some(list), lines, prepared: None });
+        self.inputs.push_back(QueuedInput { index, list: Some(list), lines, prepared: None, is_arrival: false });
+    }
+
+    pub(super) fn runs_arrival(&self) -> bool {
+        self.inputs.front().is_some_and(|input| input.is_arrival)
     }
 
     /// Copies the shell's variables. Returns whether one that the user has exported has changed.

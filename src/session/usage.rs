@@ -276,7 +276,7 @@ impl Session {
     /// Notes a request that a terminal's docker client sends.
     pub(super) fn note_request(&mut self, id: TerminalId, request: &Request) {
         // The arrivals of a workload are many, and have nothing but what their scenario says.
-        let is_arrival = self.terminals[id.0].running.as_ref().is_some_and(|command| command.is_prepared);
+        let is_arrival = self.terminals[id.0].runs_arrival();
         if is_arrival || !(request.is_mutating() || matches!(request, Request::ContainerExec(_))) {
             return;
         }
