@@ -62,7 +62,12 @@ fn main() {
         let fields: String = arguments.iter().map(|name| format!("{allow} pub r#{name}: (),")).collect();
         code += &format!("pub struct r#{id} {{ {fields} }}\n");
     }
-    code += "}\n";
+    // `signature` reports the messages that nothing builds.
+    code += "}\n#[allow(dead_code, non_upper_case_globals)]\npub(crate) mod id {\n";
+    for id in english.keys() {
+        code += &format!("pub const r#{id}: super::MessageId = super::MessageId({id:?});\n");
+    }
+    code += &format!("}}\nconst IDS: &[&str] = &{:?};\n", Vec::from_iter(english.keys()));
     let out = PathBuf::from(std::env::var_os("OUT_DIR").expect("cargo sets OUT_DIR"));
     std::fs::write(out.join("messages.rs"), code).expect("OUT_DIR is writable");
     std::fs::write(out.join("phrases"), wording::phrases()).expect("OUT_DIR is writable");

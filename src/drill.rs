@@ -100,6 +100,8 @@ pub struct Drill {
     untested: BTreeSet<untested::Untested>,
     /// The services that do not converge, each with the cause if its containers show one.
     failed: BTreeMap<String, Option<String>>,
+    /// Those of them that share no network with a service that they need.
+    isolated: BTreeSet<String>,
     /// The placeholder of each config that no deployment has read, by its path among [`Self::files`].
     unread_configs: BTreeMap<String, String>,
     /// What has been replaced in the stack. Its reports also quote the original files.
@@ -182,7 +184,7 @@ impl Drill {
                 (rehearsals, stack, None, baseline)
             }
         };
-        let Baseline { experiment, failed, findings: baseline_findings, untested, .. } = baseline;
+        let Baseline { experiment, failed, isolated, findings: baseline_findings, untested, .. } = baseline;
         let deployment = (rehearsals.is_empty() || !failed.is_empty()).then_some(experiment);
         let experiments: Vec<Experiment> = deployment.into_iter().chain(rehearsals).collect();
         let planned = experiments.iter().map(|experiment| experiment.kind).collect();
@@ -197,6 +199,7 @@ impl Drill {
             baseline_findings,
             untested,
             failed,
+            isolated,
             unread_configs,
             confidential: loader.redactor.values,
         })

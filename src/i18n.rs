@@ -2,7 +2,7 @@
 //!
 //! Code builds a `Text` with the `t!` macro, and the code that displays it chooses the [`Locale`]. `build.rs` derives a
 //! signature from each English message, so a wrong id or argument is a compile error and an unused message is a
-//! warning.
+//! warning. Code that recognises a message compares its [`MessageId`] with a constant in [`id`].
 
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
@@ -22,12 +22,48 @@ macro_rules! t {
     ($id:ident $(, $name:ident $(= $value:expr)?)* $(,)?) => {{
         let $crate::i18n::signature::$id { $($name: ()),* } = $crate::i18n::signature::$id { $($name: ()),* };
         $crate::i18n::Text::Message(
-            stringify!($id),
+            $crate::i18n::id::$id,
             vec![$((stringify!($name), $crate::i18n::ToText::to_text(&$crate::i18n::t!(@value $name $($value)?)))),*],
         )
     }};
 }
 pub(crate) use t;
+
+/// The ID of a message. The default is that of no message.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct MessageId(&'static str);
+
+impl MessageId {
+    pub(crate) fn as_str(self) -> &'static str {
+        self.0
+    }
+
+    pub(crate) fn is_in(self, family: Family) -> bool {
+        self.0.starts_with(family.0)
+    }
+}
+
+/// The messages whose IDs have a prefix.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Family(&'static str);
+
+impl Family {
+    /// In a constant, this fails to compile unless some message has the prefix.
+    pub(crate) const fn new(prefix: &'static str) -> Self {
+        let (wanted, mut index) = (prefix.as_bytes(), 0);
+        while index < IDS.len() {
+            let (id, mut shared) = (IDS[index].as_bytes(), 0);
+            while shared < wanted.len() && shared < id.len() && id[shared] == wanted[shared] {
+                shared += 1;
+            }
+            if shared == wanted.len() {
+                return Self(prefix);
+            }
+            index += 1;
+        }
+        panic!("no message has this prefix")
+    }
+}
 
 /// A language that has a folder in `locales/`. Messages that it lacks are shown in English.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -100,7 +136,7 @@ pub enum Text {
     /// A count, which selects plural forms.
     Number(i32),
     /// A message id and its arguments.
-    Message(&'static str, Vec<(&'static str, Text)>),
+    Message(MessageId, Vec<(&'static str, Text)>),
     /// Parts with a separator between them.
     Joined(Vec<Text>, &'static str),
     /// Rows of cells, rendered as left-aligned columns.
@@ -158,6 +194,22 @@ impl Text {
         Self::Deferred(Renderer(Arc::new(render)))
     }
 
+    /// An argument of a message.
+    pub(crate) fn argument(&self, name: &str) -> Option<&Self> {
+        let Self::Message(_, arguments) = self else { return None };
+        arguments.iter().find(|(other, _)| *other == name).map(|(_, value)| value)
+    }
+
+    /// Whether it is this message, or has it among its parts or arguments.
+    pub(crate) fn mentions(&self, id: MessageId) -> bool {
+        match self {
+            Self::Message(own, arguments) => *own == id || arguments.iter().any(|(_, value)| value.mentions(id)),
+            Self::Joined(parts, _) => parts.iter().any(|part| part.mentions(id)),
+            Self::Table(rows) => rows.iter().flatten().any(|cell| cell.mentions(id)),
+            Self::Verbatim(_) | Self::Number(_) | Self::Deferred(_) => false,
+        }
+    }
+
     /// Appends a newline.
     pub(crate) fn line(self) -> Self {
         Self::Joined(vec![self, Self::default()], "\n")
@@ -206,8 +258,8 @@ impl Text {
                     }
                 }
                 let mut locales = std::iter::successors(Some(locale), |locale| locale.fallback());
-                let text = locales.find_map(|locale| locale.format(id, &arguments));
-                text.unwrap_or_else(|| (*id).to_owned())
+                let text = locales.find_map(|locale| locale.format(id.0, &arguments));
+                text.unwrap_or_else(|| id.0.to_owned())
             }
         }
     }

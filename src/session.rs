@@ -23,7 +23,7 @@ mod typing;
 mod usage;
 mod verbs;
 
-use crate::swarm::world::event::RequestId;
+use crate::swarm::world::event::{ClientId, RequestId};
 pub use command_log::CompletedCommand;
 pub(crate) use command_log::command_pattern::CommandPattern;
 pub(crate) use command_log::command_trace::StepCommands;
@@ -76,23 +76,18 @@ use crate::docker::TERMINAL;
 use crate::engine::{Fingerprint, Replay, Time};
 use crate::i18n::Locale;
 use crate::net::HostId;
-use crate::swarm::world::event::ClientId;
 use crate::swarm::world::{ClientEvent, World, WorldConfig};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use terminal::Process;
+use terminal::terminals::Terminals;
 
 /// A world and its terminals.
 #[derive(Clone, Debug)]
 pub struct Session {
     world: World,
-    terminals: Vec<Terminal>,
+    terminals: Terminals,
     user_terminals: terminal::user_terminal::UserTerminals,
-    /// Terminals that are not at their prompt, in ascending order.
-    busy: Vec<TerminalId>,
-    /// The terminal that started each client.
-    clients: BTreeMap<ClientId, TerminalId>,
-    next_client: u32,
     start: Arc<WorldConfig>,
     inputs: Arc<Vec<Entry>>,
     marks: Arc<Vec<Mark>>,
@@ -115,8 +110,6 @@ pub struct Session {
     undisturbed: Option<Box<undisturbed::Undisturbed>>,
     /// The earlier scheduling settings under which there were tasks, each with the time at which it ended.
     earlier_policies: Vec<(String, Time)>,
-    /// For each terminal, the number of model assumptions that it has already displayed or that predate it.
-    announced: Vec<usize>,
     /// The hosts on which `ufw` has been used.
     firewalls: BTreeMap<HostId, host::firewall::Firewall>,
     /// The hosts that are off for a reboot, each with the timer that ends it.
@@ -135,10 +128,7 @@ pub struct Session {
     usage: Arc<Usage>,
     /// Whether a recording or a lesson has supplied an input, and may thus have defined scripts, functions or aliases.
     has_foreign_inputs: bool,
-    /// Whether [`Marker::EarlierLinks`], [`Marker::EarlierFaults`] or a later marker of an earlier model is in force.
-    replays_earlier_links: bool,
-    /// Whether any but the first of them is.
-    replays_earlier_faults: bool,
+    kept: replay::earlier_model::Kept,
     /// Whether this is a copy of the past, which is discarded after one line.
     is_aside: bool,
 }
@@ -181,11 +171,8 @@ impl Session {
         world.skip_idle_rounds(true);
         Self {
             world,
-            terminals: Vec::new(),
+            terminals: Terminals::default(),
             user_terminals: Default::default(),
-            busy: Vec::new(),
-            clients: BTreeMap::new(),
-            next_client: 1,
             start: Arc::new(config.clone()),
             inputs: Arc::default(),
             marks: Arc::default(),
@@ -199,7 +186,6 @@ impl Session {
             pinned: rerun::Pinned::default(),
             undisturbed: None,
             earlier_policies: Vec::new(),
-            announced: Vec::new(),
             firewalls: BTreeMap::new(),
             reboots: BTreeMap::new(),
             excerpt_focus: None,
@@ -213,8 +199,7 @@ impl Session {
             uploads: Arc::default(),
             usage: Arc::default(),
             has_foreign_inputs: false,
-            replays_earlier_links: false,
-            replays_earlier_faults: false,
+            kept: Default::default(),
             is_aside: false,
         }
     }
@@ -325,22 +310,21 @@ impl Session {
         let host = self.host_or_first(host);
         let id = TerminalId(self.terminals.len());
         self.record_input(Input::Open { host, width });
-        self.terminals.push(Terminal::new(id, self.login_on(host), width));
-        self.announced.push(self.world.env.assumptions.len());
+        self.terminals.add(Terminal::new(id, self.login_on(host), width), self.world.env.assumptions.len());
         id
     }
 
     /// Changes a terminal's width. Running commands keep the old width.
     pub fn resize(&mut self, id: TerminalId, width: Option<u16>) {
-        if self.terminals[id.0].width != width {
+        if self.terminals[id].width != width {
             self.record_input(Input::Resize { terminal: id, width });
-            self.terminals[id.0].width = width;
+            self.terminals[id].width = width;
         }
     }
 
     /// Returns the terminal with this ID.
     pub fn terminal(&self, id: TerminalId) -> &Terminal {
-        &self.terminals[id.0]
+        &self.terminals[id]
     }
 
     /// All terminals, in the order in which they were opened.
@@ -350,25 +334,25 @@ impl Session {
 
     /// The pending requests for real files or terminal input.
     pub fn file_requests(&self) -> Vec<FileRequest> {
-        let request = |id: &TerminalId| match self.terminals[id.0].process.as_ref()? {
+        let request = |id: &TerminalId| match self.terminals[*id].process.as_ref()? {
             Process::Put { local, .. } => Some(FileRequest { terminal: *id, local: local.clone() }),
             Process::Docker { machine, .. } if machine.awaits_terminal_input() => {
                 Some(FileRequest { terminal: *id, local: TERMINAL.to_owned() })
             }
             _ => None,
         };
-        self.busy.iter().filter_map(request).collect()
+        self.terminals.busy().iter().filter_map(request).collect()
     }
 
     /// Whether the front end needs to supply input or save a recording.
     #[inline]
     pub(crate) fn needs_front_end(&self) -> bool {
-        let needs_input = |id: &TerminalId| match self.terminals[id.0].process.as_ref() {
+        let needs_input = |id: &TerminalId| match self.terminals[*id].process.as_ref() {
             Some(Process::Put { .. } | Process::Edit(_)) => true,
             Some(Process::Docker { machine, .. }) => machine.awaits_terminal_input(),
             _ => false,
         };
-        !self.saves.is_empty() || (!self.busy.is_empty() && self.busy.iter().any(needs_input))
+        !self.saves.is_empty() || (!self.terminals.busy().is_empty() && self.terminals.busy().iter().any(needs_input))
     }
 
     /// Supplies the contents of the real file that a terminal is waiting for, or the read error.
@@ -391,9 +375,8 @@ impl Session {
 
     /// Discards unread terminal output, assumption notices and pending saves.
     pub(crate) fn discard_output(&mut self) {
-        self.terminals.iter_mut().for_each(|terminal| terminal.output.clear());
+        self.terminals.discard_output(self.world.env.assumptions.len());
         self.imports.unreported.clear();
-        self.announced.fill(self.world.env.assumptions.len());
         self.saves.clear();
     }
 
@@ -406,13 +389,13 @@ impl Session {
 
     /// Whether a terminal is at its prompt.
     pub fn is_idle(&self, id: TerminalId) -> bool {
-        self.terminals[id.0].is_idle()
+        self.terminals[id].is_idle()
     }
 
     /// Whether a terminal has unread output.
     #[inline]
     pub(crate) fn has_output(&self, id: TerminalId) -> bool {
-        !self.terminals[id.0].output.is_empty()
+        !self.terminals[id].output.is_empty()
     }
 
     /// Whether a terminal has unread output or is back at its prompt.
@@ -432,7 +415,7 @@ impl Session {
         if !self.world.env.client_events.is_empty() {
             self.route_client_events();
         }
-        if !self.busy.is_empty() {
+        if !self.terminals.busy().is_empty() {
             self.run_terminals();
         }
         self.imports.end_step();
@@ -514,7 +497,7 @@ impl Session {
                 self.confirm_write(RequestId { client, number: *number });
             }
         }
-        match self.clients.get(&client).copied() {
+        match self.terminals.owner_of(client) {
             Some(terminal) => self.deliver(terminal, client, event),
             None => {
                 if !self.end_job(client.0) && !self.end_reboot(client) {

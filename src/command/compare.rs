@@ -16,10 +16,10 @@ use crate::report::compare as report;
 use crate::scenario::compare::{Candidate, Comparison, Experiment, Grid, Sample};
 use crate::scenario::{MAX_GRID_RUNS, MAX_PROBLEMS_SHOWN, Override, Problem, Scenario, ScenarioErrors};
 use crate::session::rerun::Pinned;
-use crate::session::scheduling::scheduling_changes;
-use crate::session::scheduling::{blocking_order, named_order, order_of, score_line, unknown_order};
-use crate::swarm::scheduler::Policy;
-use crate::swarm::scheduler::QueueOrder;
+use crate::session::scheduling::{
+    blocking_order, named_order, order_of, scheduling_changes, score_line, unknown_order,
+};
+use crate::swarm::scheduler::{Policy, QueueOrder};
 use crate::swarm::world::World;
 use crate::tui::questions::Question;
 use std::collections::BTreeSet;
@@ -176,11 +176,8 @@ fn plans(args: &CompareArgs, grid: &Grid) -> Result<Vec<Scenario>, String> {
     let plan = |point| {
         let varied = grid.overrides(point);
         scenarios::parse(&args.file, &source, &[&fixed[..], &varied].concat()).map_err(|problem| {
-            let is_undeclared = |key: &&str| problem.contains(&format!("unknown key `{key}` in the file"));
-            let help = args.vary.iter().map(|axis| axis.key.as_str()).find(is_undeclared);
-            let help = help.map(|key| format!("to vary a value that steps use as ${key}, declare it in [vars]"));
             let heading = (!varied.is_empty()).then(|| context(&varied) + "the scenario is invalid\n");
-            format!("{}{problem}{}", heading.unwrap_or_default(), help.unwrap_or_default())
+            heading.unwrap_or_default() + &problem
         })
     };
     (0..grid.size()).map(plan).collect()
@@ -311,7 +308,7 @@ fn expression_file<T>(path: &str, label: &str, parse: impl Fn(&str) -> Result<T,
     let source =
         super::read_text(Path::new(path), LINE_BYTES as u64).map_err(|problem| format!("{path}: {problem}"))?;
     parse(&source).map_err(|error| {
-        let problem = Problem { span: error.span, message: error.message, label: label.into(), help: error.help };
+        let problem = Problem { help: error.help, ..Problem::new(error.span, error.message).label(label) };
         ScenarioErrors::of(path, &source, vec![problem]).render()
     })
 }

@@ -185,7 +185,12 @@ pub fn parse(path: &Path, source: &Source, overrides: &[Override]) -> Result<Sce
     masking::add(&values);
     let parsed = Scenario::parse_with(&shown, &source.text, overrides, &|name| source.trace(name));
     let mut plan = parsed.map_err(|errors| {
-        if is_recording(&source.text) { format!("{shown}: {}\n", not_a_scenario(path)) } else { errors.render() }
+        if is_recording(&source.text) {
+            return format!("{shown}: {}\n", not_a_scenario(path));
+        }
+        let axis = errors.undeclared_axis(overrides);
+        let help = axis.map(|key| format!("to vary a value that steps use as ${key}, declare it in [vars]"));
+        errors.render() + &help.unwrap_or_default()
     })?;
     let read = plan.read_files(|name| source.files(name), |name| source.is_hidden(name));
     read.map_err(|problem| format!("{shown}: {}\n", problem.message))?;

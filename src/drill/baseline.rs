@@ -3,14 +3,12 @@
 use super::cluster::Cluster;
 use super::experiment::{self, Experiment};
 use super::findings::{Finding, restart_limit};
-use super::images;
 use super::measure::ServiceResult;
-use super::ports;
 use super::routes::{self, RouteCheck, Verdict, running_container};
 use super::stack::{Service, Stack};
 use super::stand_in::{self, Part, StandIn};
 use super::untested::{self, Reason, Untested};
-use super::{cause, diagnoses, proxies, traffic};
+use super::{cause, diagnoses, images, ports, proxies, traffic};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::{View, WorldView};
@@ -60,6 +58,8 @@ pub(super) struct Baseline {
     pub is_deployed: bool,
     /// The services that do not converge, each with the cause if its containers show one.
     pub failed: BTreeMap<String, Option<String>>,
+    /// Those of them that share no network with a service that they need.
+    pub isolated: BTreeSet<String>,
     pub leader: String,
     /// The CPUs and the memory of the leader.
     pub leader_capacity: [i64; 2],
@@ -160,6 +160,7 @@ impl Baseline {
             experiment,
             is_deployed,
             failed,
+            isolated: BTreeSet::new(),
             leader,
             leader_capacity,
             profiles,

@@ -8,14 +8,22 @@ use super::routes::{Verdict, routes_by_unknown_value};
 use super::stack::{Service, Stack};
 use super::stand_in::is_placeholder;
 use super::untested::Reason;
+use crate::i18n::{Family, MessageId, id};
 use crate::observe::assessment::{Assessment, Cause};
 use crate::swarm::world::World;
 
-/// How the ids of the causes about data start. The drill makes every volume local, so only its own rules can judge those.
-const ABOUT_DATA: [&str; 6] =
-    ["cause_anonymous_volume", "cause_bind_", "cause_data", "cause_folder_", "cause_two_servers", "cause_volume_"];
+/// The causes about data. The drill makes every volume local, so only its own rules can judge those.
+const ABOUT_DATA: [Family; 6] = [
+    Family::new("cause_anonymous_volume"),
+    Family::new("cause_bind_"),
+    Family::new("cause_data"),
+    Family::new("cause_folder_"),
+    Family::new("cause_two_servers"),
+    Family::new("cause_volume_"),
+];
+const ABOUT_TRAEFIK: Family = Family::new("cause_traefik");
 /// The causes that a container's log shows only as a name that does not resolve.
-const ABOUT_NETWORKS: [&str; 2] = ["cause_no_shared_network", "cause_alias_elsewhere"];
+const ABOUT_NETWORKS: [MessageId; 2] = [id::cause_no_shared_network, id::cause_alias_elsewhere];
 
 pub(super) fn add(baseline: &mut Baseline, stack: &Stack, world: &World) {
     let swarm = world.swarms().pop().unwrap_or_default();
@@ -27,10 +35,13 @@ pub(super) fn add(baseline: &mut Baseline, stack: &Stack, world: &World) {
             if ABOUT_NETWORKS.contains(&cause.id) {
                 *known = Some(sentence.to_owned());
             }
+            if cause.id == id::cause_no_shared_network {
+                baseline.isolated.insert(service.name.clone());
+            }
         } else if counts(baseline, service, &cause) && baseline.findings.iter().all(|it| !it.message.contains(sentence))
         {
             let mut advice = cause.advice.map(|advice| redacted(advice, &stack.services));
-            if cause.summary.to_string().contains(UNKNOWN_HOST)
+            if cause.name.as_deref() == Some(UNKNOWN_HOST)
                 && let Some(advice) = &mut advice
             {
                 advice.push_str(" If it starts with the name under which you deploy the stack, give that with --name.");
@@ -40,7 +51,7 @@ pub(super) fn add(baseline: &mut Baseline, stack: &Stack, world: &World) {
     }
 }
 
-fn record(baseline: &mut Baseline, service: &Service, sentence: &str, id: &str, advice: Option<String>) {
+fn record(baseline: &mut Baseline, service: &Service, sentence: &str, id: MessageId, advice: Option<String>) {
     if let Some(first) = baseline.findings.iter_mut().find(|it| it.id == "misconfigured" && it.service == service.name)
     {
         first.message += &format!(". {sentence}");
@@ -57,18 +68,18 @@ fn record(baseline: &mut Baseline, service: &Service, sentence: &str, id: &str, 
 
 fn counts(baseline: &Baseline, service: &Service, cause: &Cause) -> bool {
     let Some(profile) = baseline.profiles.iter().find(|it| it.service.name == service.name) else { return false };
-    if cause.is_guess || cause.is_indirect || ABOUT_DATA.iter().any(|start| cause.id.starts_with(start)) {
+    if cause.is_guess || cause.is_indirect || ABOUT_DATA.iter().any(|family| cause.id.is_in(*family)) {
         return false;
     }
     // Requests have already shown what is wrong with its ports.
     if profile.checks.iter().any(|check| check.fails() || check.is_refused) {
         return false;
     }
-    if cause.id.starts_with("cause_traefik") {
+    if cause.id.is_in(ABOUT_TRAEFIK) {
         return !service.is_traefik() && !routes_by_unknown_value(service) && !is_routing_judged(baseline, service);
     }
     // Another stack may have that name on the external network.
-    if cause.id == "cause_unknown_database" && service.joins_external_network {
+    if cause.id == id::cause_unknown_database && service.joins_external_network {
         return false;
     }
     cause.name.as_deref() == Some(UNKNOWN_HOST) || !is_placeholder(&cause.summary.to_string())

@@ -2,7 +2,7 @@
 //! code is therefore repeated with the opposite guess, and only the findings of both count.
 
 use super::measure::Measurement;
-use crate::i18n::Text;
+use crate::i18n::{Text, id};
 use crate::swarm::daemon::image::{familiar, repository, tag};
 use crate::swarm::world::World;
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ pub(super) struct WithHandlers {
 pub(super) fn guessed_images(world: &World) -> BTreeSet<String> {
     let mut images = BTreeSet::new();
     for assumption in world.env.assumptions.iter() {
-        if let Text::Message("images_no_signal_handler", arguments) = assumption {
+        if let Text::Message(id::images_no_signal_handler, arguments) = assumption {
             let names = arguments.iter().map(|(_, image)| image.to_string());
             images.extend(names.map(|name| format!("{}:{}", repository(familiar(&name)), tag(&name))));
         }

@@ -10,7 +10,7 @@ use super::stack::{Loader, Service, Stack, may_hold_key, simulated_path};
 use super::stand_in::Part;
 use super::untested::{Reason, Untested};
 use crate::docker::compose::{Project, absolute};
-use crate::i18n::Text;
+use crate::i18n::{Text, id};
 use crate::session::folder::kinds::Role;
 use crate::swarm::daemon::Container;
 use crate::swarm::daemon::engine::filesystem::is_within;
@@ -221,7 +221,7 @@ pub(super) fn missing_certificate(service: &Service, container: &Container, worl
         return None;
     }
     let mut paths = world.env.assumptions.iter().filter_map(|assumption| match assumption {
-        Text::Message("proxy_certificate_assumed", arguments) => Some(arguments.first()?.1.to_string()),
+        Text::Message(id::proxy_certificate_assumed, arguments) => Some(arguments.first()?.1.to_string()),
         _ => None,
     });
     let path = paths.find(|path| {

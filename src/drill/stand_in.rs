@@ -9,14 +9,13 @@
 use super::clients::{addresses, probed_port};
 use super::data::{is_config, last_name};
 use super::stack::{Service, Stack};
-use crate::i18n::Text;
+use crate::i18n::{MessageId, Text, id};
 use crate::swarm::api::Mount;
-use crate::swarm::daemon::Container;
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::engine::{ContainerState, Gap};
 use crate::swarm::daemon::exec::{Role, is_standard_utility};
 use crate::swarm::daemon::mounts::HostFileSystem;
-use crate::swarm::daemon::program;
+use crate::swarm::daemon::{Container, program};
 use crate::swarm::requests::NOTICE;
 use crate::swarm::world::World;
 use std::net::Ipv4Addr;
@@ -92,7 +91,7 @@ impl Case<'_> {
     }
 
     /// The values of one argument in the assumptions of one kind.
-    fn assumed(&self, role: Role, message: &str, argument: &str) -> Vec<String> {
+    fn assumed(&self, role: Role, message: MessageId, argument: &str) -> Vec<String> {
         let value = |gap: &Gap| match gap {
             Gap::Assumed(Text::Message(id, arguments)) if *id == message => {
                 arguments.iter().find(|(name, _)| *name == argument).map(|(_, value)| value.to_string())
@@ -104,7 +103,7 @@ impl Case<'_> {
 
     /// The programs that the main command called, and that were assumed to succeed at once.
     fn skipped(&self) -> Vec<String> {
-        self.assumed(Role::Main, "container_success_assumed", "program")
+        self.assumed(Role::Main, id::container_success_assumed, "program")
     }
 
     fn skipped_application(&self) -> Option<String> {
@@ -189,7 +188,7 @@ impl Case<'_> {
         let command = container.program.words.join(" ");
         let unknown_file = || "it runs with files whose content is unknown".to_owned();
         if let Some(error) = &container.error {
-            return self.names_unknown_file(error).then(unknown_file);
+            return self.names_unknown_file(&error.message).then(unknown_file);
         }
         if let Some((_, error)) = container.last_output.iter().find(|(_, line)| line.starts_with("nginx: [emerg]")) {
             return self.rejected_configuration(error);
@@ -286,7 +285,7 @@ impl Case<'_> {
         let is_written_by_server = container.program.own
             && ([".pid", ".sock"].iter().any(|extension| command.contains(extension))
                 || contents.volumes.iter().any(|folder| command.contains(folder.as_str()))
-                || !self.assumed(Role::HealthCheck, "container_file_assumed_missing", "path").is_empty());
+                || !self.assumed(Role::HealthCheck, id::container_file_assumed_missing, "path").is_empty());
         let inspects = has_word(&command, INSPECTORS) || command.contains("[ ");
         (inspects && !has_word(&command, "curl nc wget") && (runs_application || is_written_by_server))
             .then(|| "it tests something that the application would create".into())

@@ -7,8 +7,8 @@ use super::input::{command_alias, other_layout};
 use super::suggestions::Suggestions;
 use super::{Flow, Guide, LessonText, Line, PAGE, Phase, PredictionText, StepEvaluator, StepText, seat};
 use crate::engine::{Duration, Time};
-use crate::i18n::{Locale, Text, t};
-use crate::session::{Timeline, is_known_line, is_read_only_line};
+use crate::i18n::{Locale, Text, id, t};
+use crate::session::{Chunk, Timeline, is_known_line, is_read_only_line};
 use crate::wrap;
 use pane::Detail;
 use restart::{Restart, RevertedFiles};
@@ -425,8 +425,9 @@ impl LessonPresenter {
 
     /// Takes the output of the lesson's own commands, such as a load test's summary.
     fn take_lesson_output(&self, timeline: &mut Timeline) -> String {
-        let output = timeline.take_output(self.guide.teacher);
-        output.into_iter().map(|chunk| chunk.text).filter(|text| !is_hidden_output(text)).collect()
+        let outputs = timeline.take_messages(self.guide.teacher).into_iter();
+        let shown = outputs.filter(|output| !is_hidden_output(&output.chunk, output.message.as_deref()));
+        shown.map(|output| output.chunk.text).collect()
     }
 
     /// Renders the current step and phase if they changed since they were last presented, or else responds to a command
@@ -511,15 +512,10 @@ impl LessonPresenter {
     }
 }
 
-/// Whether output from a lesson's own command is an error, such as "host is already off". The student cannot act on
-/// those.
-pub fn is_error_output(text: &str) -> bool {
-    text.starts_with("swarmlab: ")
-}
-
-/// Whether output from a lesson's own command is of no use to the student, who cannot stop its loads either.
-pub(crate) fn is_hidden_output(text: &str) -> bool {
-    is_error_output(text) || text.contains("`load stop ")
+/// Whether output from a lesson's own command is of no use to the student, who can neither act on an error such as "host is
+/// already off" nor stop the lesson's loads.
+pub(crate) fn is_hidden_output(chunk: &Chunk, message: Option<&Text>) -> bool {
+    chunk.is_notice() || message.is_some_and(|message| message.mentions(id::background_started))
 }
 
 /// The step's answered and resolved predictions, as (text, chosen option, correct option). There is no correct option if

@@ -112,10 +112,10 @@ fn root_cause(error: &str) -> &str {
 
 /// The node's name, new state and status message, if the record is a plain status change.
 fn node_status(event: &TraceEvent) -> Option<(&str, (NodeState, &str))> {
-    let TraceEvent::Node { name, state, message, availability: None, joined: false, .. } = event else {
+    let TraceEvent::Node { name, state, reason, availability: None, joined: false, .. } = event else {
         return None;
     };
-    Some((name, (*state, message)))
+    Some((name, (*state, reason.message())))
 }
 
 /// Describes one record, unless it is too minor for the event log.
@@ -130,7 +130,9 @@ pub(crate) fn describe(world: &World, record: &Record<TraceEvent>) -> Option<Des
         TraceEvent::Note { text } => (format!("# {text}").into(), None),
         TraceEvent::DaemonUp { host } => (t!(event_daemon_up, host = name(host)), None),
         TraceEvent::SwarmStopped { host, error } => (t!(event_swarm_stopped, host = name(host)), Some(error.to_text())),
-        TraceEvent::NotStarted { host, text } => (t!(event_swarm_not_started, host = name(host)), Some(text.to_text())),
+        TraceEvent::NotStarted { host, text, .. } => {
+            (t!(event_swarm_not_started, host = name(host)), Some(text.to_text()))
+        }
         TraceEvent::Left { host } => (t!(event_left, host = name(host)), None),
         TraceEvent::Candidate { host, term, is_transfer } => {
             (t!(event_candidate, host = name(host), term), Some(election_reason(*is_transfer)))
@@ -183,7 +185,8 @@ pub(crate) fn describe(world: &World, record: &Record<TraceEvent>) -> Option<Des
         TraceEvent::Node { name, availability: Some(availability), .. } => {
             (t!(event_node_availability, name, availability), None)
         }
-        TraceEvent::Node { name, state, message, .. } => {
+        TraceEvent::Node { name, state, reason, .. } => {
+            let message = reason.message();
             let text = match state {
                 NodeState::Down => t!(event_node_down, name),
                 NodeState::Unknown => t!(event_node_unknown, name),

@@ -3,11 +3,12 @@
 //! A key cannot read the time or the nodes, so it stays the same while a task waits.
 
 use super::parse::{error_at, reworded};
+use super::score::shows_condition;
 use super::syntax::{Kind, Node, visit_children};
 use super::value::{Key, Value, double};
 use super::{check, evaluate};
 use crate::engine::Duration;
-use crate::i18n::{self, t};
+use crate::i18n::{self, id, t};
 use crate::observe::Kind::{Double, Labels, Text};
 use crate::observe::{self, Field, Object};
 use crate::shell::LocatedError;
@@ -117,8 +118,8 @@ fn first_macro(node: &Node) -> Option<&Node> {
 fn adapted(mut error: LocatedError) -> LocatedError {
     let nouns = &[("the condition", "the sort key"), ("of condition", "of sort key"), ("a score", "a sort key")];
     error.message = reworded(error.message, nouns);
-    let help = error.help.as_ref().map(ToString::to_string);
-    if help.is_none_or(|help| help.contains("raft.quorum") || help.contains("node")) {
+    let about_nodes = [id::cel_score_example, id::cel_counted_key_help, id::cel_score_macro_help];
+    if error.help.as_ref().is_none_or(|help| shows_condition(help) || about_nodes.iter().any(|id| help.mentions(*id))) {
         error.help = Some(t!(cel_sort_key_example));
     }
     error

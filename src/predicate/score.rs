@@ -218,10 +218,15 @@ impl Score {
     }
 }
 
+/// Whether the parser's help gives a condition as its example.
+pub(super) fn shows_condition(help: &i18n::Text) -> bool {
+    help.mentions(i18n::id::cel_empty_help) || help.mentions(i18n::id::cel_example)
+}
+
 /// Adapts the parser's messages, which are written for conditions.
 fn adapted(mut error: LocatedError) -> LocatedError {
     error.message = reworded(error.message, &[("the condition", "the score"), ("of condition", "of score")]);
-    if error.help.as_ref().is_some_and(|help| help.to_string().contains("raft.quorum")) {
+    if error.help.as_ref().is_some_and(shows_condition) {
         error.help = Some(t!(cel_score_example));
     }
     error

@@ -6,7 +6,7 @@ use super::LogEntry;
 use super::progress::without_frames;
 use super::restarts::RestartLoops;
 use crate::engine::{EventId, Record, Time};
-use crate::i18n::Text;
+use crate::i18n::{Text, id};
 use crate::observe::events::{TaskEvent, describe_all, is_raft_event};
 use crate::scenario::run::Run;
 use crate::session::StepCommands;
@@ -136,7 +136,7 @@ fn describe_event(world: &World, records: &[&Record<TraceEvent>]) -> Vec<Line> {
         }
         seen.push(tone);
         for line in describe_all(world, records.iter().copied().filter(|record| Tone::of(&record.what) == tone)) {
-            let is_loss = matches!(line.text, Text::Message("event_data_left" | "event_data_lost", _));
+            let is_loss = matches!(line.text, Text::Message(id::event_data_left | id::event_data_lost, _));
             let tone = if is_loss { Tone::Bad } else { tone };
             let cause = line.reason.map(|reason| reason.to_string());
             lines.push((LogEntry { at: records[0].at, text: line.text.to_string(), cause }, tone));

@@ -8,6 +8,7 @@ use super::restarts::RestartLoops;
 use super::story::Verbosity;
 use super::text::escaped;
 use crate::engine::{Duration, Time};
+use crate::i18n::Text;
 use crate::observe::assessment::Tone;
 use crate::observe::events::data_change;
 use crate::scenario::Run;
@@ -45,6 +46,8 @@ pub(super) struct Synopsis {
 struct Period {
     tone: Tone,
     text: String,
+    /// The verdict that `text` states, if it states one.
+    verdict: Text,
     from: Time,
     /// `None` if it lasted to the end of the run.
     until: Option<Time>,
@@ -163,7 +166,7 @@ fn harm(subject: &str, changes: &[VerdictChange]) -> Vec<Period> {
     for (index, change) in changes.iter().enumerate().filter(|(_, change)| change.tone >= Tone::Warning) {
         let text = format!("{subject}: {}", clipped(&change.state));
         let until = changes.get(index + 1).map(|next| next.at);
-        periods.push(Period { tone: change.tone, text, from: change.at, until });
+        periods.push(Period { tone: change.tone, text, verdict: change.message.clone(), from: change.at, until });
     }
     periods
 }
@@ -189,6 +192,7 @@ fn outages(world: &World) -> Vec<Period> {
         .map(|&(from, to)| Period {
             tone: Tone::Warning,
             text: text.into(),
+            verdict: Text::default(),
             from,
             until: (to < world.now()).then_some(to),
         })

@@ -17,9 +17,8 @@ use crate::scenario::sweep::Origin;
 use crate::swarm::api::time::rfc3339;
 use crate::swarm::object::Mode;
 use crate::swarm::store::{ChangeReason, Decision};
-use crate::swarm::world::Fault;
-use crate::swarm::world::World;
 use crate::swarm::world::record::TraceEvent;
+use crate::swarm::world::{Fault, World};
 use serde_json::{Value, json};
 use std::fmt::Write;
 
@@ -89,7 +88,7 @@ fn fields(world: &World, event: &TraceEvent) -> Value {
         TraceEvent::Refused { host: host_id, peer, text } => {
             json!({"host": host(host_id), "peer": host(peer), "text": &**text})
         }
-        TraceEvent::NotStarted { host: on, text } => json!({"host": host(on), "text": &**text}),
+        TraceEvent::NotStarted { host: on, text, .. } => json!({"host": host(on), "text": &**text}),
         TraceEvent::Certificate { host: on, role, until } => {
             json!({"host": host(on), "role": role.as_str(), "until": rfc3339(until.nanos())})
         }
@@ -116,10 +115,10 @@ fn fields(world: &World, event: &TraceEvent) -> Value {
         TraceEvent::SnapshotSent { host: host_id, peer, index } => {
             json!({"host": host(host_id), "peer": host(peer), "index": index})
         }
-        TraceEvent::Node { name, state, message, availability, joined, .. } => json!({
-            "node": &**name, "state": state.as_str(), "message": message, "availability": availability, "joined": joined,
+        TraceEvent::Node { name, state, reason, availability, joined, .. } => json!({
+            "node": &**name, "state": state.as_str(), "message": reason.message(), "availability": availability, "joined": joined,
         }),
-        TraceEvent::NodeWanted { name, change } => json!({"node": &**name, "change": &**change}),
+        TraceEvent::NodeWanted { name, change } => json!({"node": &**name, "change": change.to_string()}),
         TraceEvent::NodeRemoved { name, .. } => json!({"node": &**name}),
         TraceEvent::Service { name, created, mode, image, spec_changed, update, .. } => json!({
             "service": &**name, "created": created, "mode": mode.as_str(), "replicas": replicas(*mode), "image": &**image,

@@ -94,6 +94,11 @@ impl Override {
         Self { option: "--vary", ..self }
     }
 
+    /// Its key, if that is varied and has a single part.
+    pub(super) fn plain_axis(&self) -> Option<&str> {
+        (self.option == "--vary" && self.path.len() == 1).then_some(&self.key)
+    }
+
     /// Whether both set the same key or variable.
     pub(super) fn has_key_of(&self, other: &Self) -> bool {
         let [own, other] = [self, other].map(|setting| match setting.path() {

@@ -20,11 +20,13 @@ pub struct Problem {
     pub label: String,
     /// A suggested fix.
     pub help: Option<String>,
+    /// The span is a key that its table does not have.
+    pub(crate) is_unknown_key: bool,
 }
 
 impl Problem {
     pub(crate) fn new(span: (usize, usize), message: impl Into<String>) -> Self {
-        Self { span, message: message.into(), label: "here".into(), help: None }
+        Self { span, message: message.into(), label: "here".into(), help: None, is_unknown_key: false }
     }
 
     pub(crate) fn label(mut self, label: impl Into<String>) -> Self {
@@ -69,6 +71,13 @@ impl ScenarioErrors {
         problems.sort_by_key(|problem| problem.span);
         problems.dedup();
         Self { path: path.to_string(), source: source.to_string(), problems }
+    }
+
+    /// The first key of a `--vary` that is neither a variable nor a key of the file's top level.
+    pub(crate) fn undeclared_axis<'a>(&self, overrides: &'a [super::Override]) -> Option<&'a str> {
+        let unknown = self.problems.iter().filter(|problem| problem.is_unknown_key);
+        let keys: Vec<&str> = unknown.map(|problem| &self.source[problem.span.0..problem.span.1]).collect();
+        overrides.iter().filter_map(super::Override::plain_axis).find(|axis| keys.contains(axis))
     }
 
     /// Renders the diagnostics for a terminal, without colours.

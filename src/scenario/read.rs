@@ -151,7 +151,7 @@ impl<'t, 'a> Table<'t, 'a> {
                 Some(suggestion) => format!("did you mean `{suggestion}`?"),
                 None => format!("expected one of: {}", read_keys.join(", ")),
             };
-            self.file.problem(problem.label("not recognised").help(help));
+            self.file.problem(Problem { is_unknown_key: true, ..problem.label("not recognised").help(help) });
         }
     }
 

@@ -50,6 +50,9 @@ pub struct CompletedCommand {
     pub(super) awaited: Vec<docker::Awaited>,
     /// The last request for a change, unless the client has learnt that it succeeded.
     pub(super) unconfirmed_write: Option<RequestId>,
+    pub(super) contact: failures::Contact,
+    /// The lab has refused to run it.
+    pub(super) was_rejected: bool,
     /// Some of `text` is swarmlab's own prose, which a release may reword.
     pub(crate) has_own_prose: bool,
     /// Set in a lesson that matches parsed commands.
@@ -191,11 +194,11 @@ impl Session {
 
     /// Records the start of a command.
     pub(super) fn log_start(&mut self, id: TerminalId, words: Vec<String>) {
-        let running = self.new_entry(id, self.terminals[id.0].host, words);
-        if !self.terminals[id.0].runs_arrival() {
+        let running = self.new_entry(id, self.terminals[id].host, words);
+        if !self.terminals[id].runs_arrival() {
             self.note_command(&running.words);
         }
-        self.terminals[id.0].running = Some(Box::new(running));
+        self.terminals[id].running = Some(Box::new(running));
     }
 
     /// Logs a command that the shell has run itself.
@@ -217,9 +220,9 @@ impl Session {
         let host = self.world.env.name(host).clone();
         let is_from_terminal = |entry: &Entry| matches!(&entry.input, Input::Typed { terminal, .. } if *terminal == id);
         let input = self.inputs.iter().rposition(is_from_terminal).unwrap_or(0);
-        let (dir, started) = (self.terminals[id.0].dir.clone(), self.world.now());
+        let (dir, started) = (self.terminals[id].dir.clone(), self.world.now());
         // Parsing the words of a workload's arrival again would cost as much as the rest of its command.
-        let is_prepared = self.terminals[id.0].inputs.front().is_some_and(|input| input.prepared.is_some());
+        let is_prepared = self.terminals[id].inputs.front().is_some_and(|input| input.prepared.is_some());
         let effect = if is_prepared { Effect::CreateService } else { Effect::of(&words) };
         CompletedCommand {
             terminal: id,
@@ -244,7 +247,7 @@ impl Session {
 
     /// Logs the completion of the terminal's running command, if there is one.
     pub(super) fn log_completion(&mut self, id: TerminalId) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         let Some(mut entry) = terminal.running.take() else { return };
         entry.status = terminal.status;
         self.append(*entry);

@@ -54,7 +54,7 @@ impl Session {
 
     /// Resolves a path relative to a terminal's working directory.
     pub(super) fn path_at(&self, id: TerminalId, path: &str) -> String {
-        self.resolve_path(&self.terminals[id.0].dir, path)
+        self.resolve_path(&self.terminals[id].dir, path)
     }
 
     /// Writes or appends to a file on a host, given its absolute path.
@@ -110,7 +110,7 @@ impl Session {
         let end = line.to_ascii_lowercase().find(": no such file or directory")?;
         let subject = line[..end].rsplit(": ").next()?;
         let path = subject.split('\'').nth(1).or(subject.strip_prefix("open ")).unwrap_or(subject);
-        let terminal = &self.terminals[id.0];
+        let terminal = &self.terminals[id];
         let path = path.strip_prefix(&format!("{}/", terminal.dir)).unwrap_or(path);
         let absolute = self.path_at(id, path);
         let is_missing = !self.world.host(terminal.host).engine.paths.has(&absolute)
@@ -120,7 +120,7 @@ impl Session {
 
     /// The text of a file as seen from a terminal, for a view. Withheld files are not read.
     pub(crate) fn text_file(&self, id: TerminalId, path: &str) -> Option<String> {
-        let disk = self.world.host(self.terminals[id.0].host).engine.paths.written();
+        let disk = self.world.host(self.terminals[id].host).engine.paths.written();
         let file = disk.file(&self.path_at(id, path)).filter(|file| !file.is_withheld())?;
         String::from_utf8(file.content.to_vec()).ok()
     }

@@ -78,9 +78,9 @@ impl Session {
     /// Runs every terminal until all of them wait.
     pub(super) fn run_terminals(&mut self) {
         let mut index = 0;
-        while let Some(&id) = self.busy.get(index) {
+        while let Some(&id) = self.terminals.busy().get(index) {
             // This runs after every event, and most events concern no terminal.
-            let terminal = &self.terminals[id.0];
+            let terminal = &self.terminals[id];
             let waits = match terminal.process {
                 Some(Process::Until { .. }) => false,
                 Some(_) => terminal.client_events.is_empty(),
@@ -94,7 +94,7 @@ impl Session {
                 self.world.add_work_since(work_before);
             }
             if self.is_idle(id) {
-                self.busy.remove(index);
+                self.terminals.mark_idle(index);
             } else {
                 index += 1;
             }
@@ -102,33 +102,21 @@ impl Session {
         self.imports.end_step();
     }
 
-    /// A client that belongs to no terminal.
-    pub(super) fn allocate_client(&mut self) -> ClientId {
-        self.next_client += 1;
-        ClientId(self.next_client - 1)
-    }
-
-    pub(super) fn new_client(&mut self, terminal: TerminalId) -> ClientId {
-        let client = self.allocate_client();
-        self.clients.insert(client, terminal);
-        client
-    }
-
     /// Passes a response or a timer to the terminal that owns the client.
     pub(super) fn deliver(&mut self, id: TerminalId, client: ClientId, event: ClientEvent) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         let Some(index) = terminal.sleepers.iter().position(|(sleeper, _)| *sleeper == client) else {
             return terminal.client_events.push_back(event);
         };
         terminal.shell.finish(terminal.sleepers.remove(index).1, 0);
         terminal.blocked = false;
-        self.clients.remove(&client);
+        self.terminals.end_client(client);
     }
 
     #[inline(never)]
     fn advance(&mut self, id: TerminalId) -> Progress {
         self.sync_shared_folders();
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         let Some(input) = terminal.inputs.front_mut() else { return Progress::Blocked };
         if let Some(list) = input.list.take() {
             terminal.pipelines.clear();
@@ -155,17 +143,17 @@ impl Session {
 
     /// Runs the shell up to its next effect, and carries that out.
     fn run_shell(&mut self, id: TerminalId) {
-        let (terminal, now) = (&mut self.terminals[id.0], self.world.now());
+        let (terminal, now) = (&mut self.terminals[id], self.world.now());
         if std::mem::replace(&mut terminal.limits_reset_at, now) != now {
             terminal.shell.refuel();
         }
         let (mut shell, host) = (std::mem::take(&mut terminal.shell), terminal.host);
         let effect = shell.run(&mut HostSystem { session: self, terminal: id, host, is_root: false });
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         terminal.shell = shell;
         match effect {
             Effect::Output { stream, text, message } => terminal.display(stream, text, message),
-            Effect::Notice(message) => terminal.announce(message),
+            Effect::Notice(message) | Effect::Unmodelled(message) => terminal.announce(message),
             Effect::Sleep { pid, duration } => self.sleep(id, pid, duration),
             Effect::Exec(exec) => terminal.queued.push_back((exec.pid, Effect::Exec(exec))),
             Effect::RawLine { pid, .. } => terminal.queued.push_back((pid, effect)),
@@ -198,7 +186,7 @@ impl Session {
                 if terminal.update_variables() {
                     self.note_write(id);
                 }
-                let terminal = &mut self.terminals[id.0];
+                let terminal = &mut self.terminals[id];
                 terminal.inputs.pop_front();
                 if terminal.shell.has_exited() {
                     terminal.exited = true;
@@ -214,13 +202,13 @@ impl Session {
     fn is_foreign_command(&self, id: TerminalId, effect: &Effect) -> bool {
         let Effect::RawLine { text, .. } = effect else { return false };
         self.has_foreign_inputs
-            && !self.terminals[id.0].runs_stored_line()
+            && !self.terminals[id].runs_stored_line()
             && !self.running_input(id).is_some_and(|(_, line)| join_lines(line).contains(join_lines(text).trim()))
     }
 
     fn start_command(&mut self, id: TerminalId, pid: Pid, effect: Effect) {
-        self.terminals[id.0].runs_foreign_command = self.is_foreign_command(id, &effect);
-        let terminal = &mut self.terminals[id.0];
+        self.terminals[id].runs_foreign_command = self.is_foreign_command(id, &effect);
+        let terminal = &mut self.terminals[id];
         let env = terminal.shell.environment_of(pid);
         (terminal.foreground, terminal.broken_pipe, terminal.status) = (Some(pid), false, 0);
         (terminal.host, terminal.dir) = (HostId(env.machine), env.dir.clone());
@@ -238,7 +226,7 @@ impl Session {
     fn finish_command(&mut self, id: TerminalId) {
         self.log_completion(id);
         self.print_summaries(id);
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         terminal.blocked = false;
         let Some(pid) = terminal.foreground.take() else { return };
         let env = terminal.shell.environment_of(pid);
@@ -259,7 +247,7 @@ impl Session {
             return;
         }
         let is_restricted = self.is_restricted();
-        let (terminal, args) = (&mut self.terminals[id.0], &exec.argv[1..]);
+        let (terminal, args) = (&mut self.terminals[id], &exec.argv[1..]);
         if exec.argv[0] == "docker"
             && args.iter().take(2).any(|word| word == "info")
             && matches!(crate::docker::command_named(args), Some(("info", _)))
@@ -280,7 +268,7 @@ impl Session {
             program if editor::EDITORS.contains(&program) && self.may_edit(id) => self.start_editor(id, exec),
             program => {
                 if !self.start_network_client(id, &exec.argv, exec.stdin.as_deref().unwrap_or_default()) {
-                    let terminal = &mut self.terminals[id.0];
+                    let terminal = &mut self.terminals[id];
                     terminal.announce(
                         not_simulated_hint(program, is_restricted).unwrap_or_else(|| t!(shell_not_simulated, program)),
                     );
@@ -292,7 +280,7 @@ impl Session {
 
     /// Lets the shell run another command in place of the running one.
     pub(super) fn delegate(&mut self, id: TerminalId, argv: &[String], text: Arc<str>, env: Option<Environment>) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         (terminal.running, terminal.blocked) = (None, false);
         if let Some(pid) = terminal.foreground.take() {
             terminal.shell.delegate(pid, argv, text, env);
@@ -309,16 +297,17 @@ impl Session {
 
     /// Drops what a killed process of the shell was waiting for.
     fn cancel(&mut self, id: TerminalId, pid: Pid) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         terminal.queued.retain(|(other, _)| *other != pid);
         if let Some(index) = terminal.sleepers.iter().position(|(_, other)| *other == pid) {
-            self.clients.remove(&terminal.sleepers.remove(index).0);
+            let (client, _) = terminal.sleepers.remove(index);
+            self.terminals.end_client(client);
         }
-        if terminal.foreground.take_if(|other| *other == pid).is_some() {
+        if self.terminals[id].foreground.take_if(|other| *other == pid).is_some() {
             self.kill_process(id, 143);
             self.log_completion(id);
         }
-        if !self.terminals[id.0].shell.is_looping() {
+        if !self.terminals[id].shell.is_looping() {
             self.end_watch(id);
         }
     }
@@ -327,7 +316,7 @@ impl Session {
     pub(super) fn interrupt_terminal(&mut self, id: TerminalId) {
         if !self.is_idle(id) && self.interrupt_process(id) {
             self.finish_command(id);
-            let terminal = &mut self.terminals[id.0];
+            let terminal = &mut self.terminals[id];
             terminal.queued.clear();
             terminal.shell.abort(terminal.status);
             terminal.shell.signal(SIGINT);

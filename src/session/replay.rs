@@ -3,14 +3,15 @@
 //! A recording of the current model version must replay exactly. A recording of another version is converted first: see
 //! [`pacer`].
 
+pub(super) mod earlier_model;
 pub(crate) mod pacer;
 pub(super) mod versions;
 
-use super::Marker;
 use super::recording::MODEL;
 use super::{Entry, Input, Moment, Recording, Session, TerminalId};
 use crate::engine::Time;
-use crate::swarm::rules::Rules;
+use crate::swarm::rules::{Model, Rules};
+use earlier_model::EarlierModel;
 use std::sync::Arc;
 
 /// The result of a replay.
@@ -161,7 +162,7 @@ impl Session {
         if has_no_failure || Rules::of_model(&recording.model).client_errors_fail {
             return current;
         }
-        let marked = pacer::marked(recording, None, Marker::EarlierStatuses);
+        let marked = EarlierModel::Without(Model::V1_13).mark(recording, false);
         let earlier = exactly(&marked).or_else(|_| pacer::replay(&marked));
         let result = |session: &Self| (session.fingerprint(), session.world.requests().failed);
         if current.as_ref().ok().map(result) == earlier.as_ref().ok().map(result) { current } else { earlier }
@@ -244,6 +245,6 @@ impl Session {
     /// Denies the next line entered at this terminal access to real files.
     pub(crate) fn distrust_next_line(&mut self, id: TerminalId) {
         self.has_foreign_inputs = true;
-        self.terminals[id.0].next_untrusted = true;
+        self.terminals[id].next_untrusted = true;
     }
 }

@@ -86,7 +86,7 @@ impl Session {
         match parse_command(text).ok()? {
             LabCommand::Note { .. } if id == restriction.supervisor => None,
             LabCommand::WaitUntil { condition, .. } => {
-                let is_systemctl = condition == daemon_is_up(self.world.env.name(self.terminals[id.0].host));
+                let is_systemctl = condition == daemon_is_up(self.world.env.name(self.terminals[id].host));
                 (!is_systemctl).then(|| refused("wait until"))
             }
             _ => (!self.offers(name)).then(|| refused(name)),

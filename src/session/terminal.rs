@@ -4,6 +4,7 @@
 
 pub(super) mod output;
 pub(super) mod pace;
+pub(super) mod terminals;
 pub(super) mod user_terminal;
 
 use super::Session;
@@ -19,6 +20,7 @@ use crate::session::CompletedCommand;
 use crate::shell::syntax::List;
 use crate::shell::{Disposition, Effect, Environment, Flavor, Pid, Shell, Stream};
 use crate::swarm::requests;
+use crate::swarm::requests::NOTICE;
 use crate::swarm::requests::client::JournalEntry;
 use crate::swarm::rules::Rules;
 use crate::swarm::world::ClientEvent;
@@ -46,7 +48,12 @@ impl Chunk {
     /// Returns each line, and whether it comes from swarmlab rather than Docker, so that the two can be shown
     /// differently.
     pub fn lines(&self) -> impl Iterator<Item = (&str, bool)> {
-        self.text.split_inclusive('\n').map(|line| (line, self.stderr && line.starts_with("swarmlab: ")))
+        self.text.split_inclusive('\n').map(|line| (line, self.stderr && line.starts_with(NOTICE)))
+    }
+
+    /// Whether it begins with a line from swarmlab.
+    pub(crate) fn is_notice(&self) -> bool {
+        self.lines().next().is_some_and(|(_, is_notice)| is_notice)
     }
 
     /// Masks the confidential values of a session in swarmlab's own notes. What a command prints stays as on a real host.
@@ -231,7 +238,7 @@ const SHELL_PID: u32 = 900;
 
 /// A line from the lab itself, prefixed so that it cannot be mistaken for Docker's output.
 pub(crate) fn notice(message: Text) -> Text {
-    Text::Joined(vec!["swarmlab: ".into(), message.line()], "")
+    Text::Joined(vec![NOTICE.into(), message.line()], "")
 }
 
 impl Terminal {
@@ -436,6 +443,17 @@ impl Terminal {
     pub(super) fn reject(&mut self, status: i32, message: Text) {
         self.warn(message);
         self.status = status;
+        if let Some(running) = &mut self.running {
+            running.was_rejected = true;
+        }
+    }
+
+    /// Fails a program whose host is powered off.
+    pub(super) fn reject_for_host_off(&mut self, name: &str) {
+        self.reject(255, t!(session_host_off, name));
+        if let Some(running) = &mut self.running {
+            running.note_host_off();
+        }
     }
 
     /// Prints complete lines to stderr and sets the exit status to 1.

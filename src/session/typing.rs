@@ -15,7 +15,6 @@ pub(super) mod suggestion;
 
 use super::shell::{self, ShellError};
 use super::{Directive, Handover, Input, Marker, PreparedLine, Session, TerminalId};
-use crate::swarm::rules::Rules;
 
 impl Session {
     /// Types lines at a terminal's prompt.
@@ -36,8 +35,8 @@ impl Session {
                 self.start_lines(id, &Marker::PlainNote.append_to(text), None)
             }
             _ if Handover::parse(text).is_some() => self.start_lines(id, &Marker::PlainNote.append_to(text), None),
-            None if self.replays_earlier_links || Marker::EarlierLinks.is_in(text) => {
-                self.start_lines(id, &Marker::CurrentLinks.append_to(text), None);
+            None if self.ends_earlier_model(text) => {
+                self.start_lines(id, &Marker::CurrentModel.append_to(text), None);
             }
             _ => self.start_lines(id, text, None),
         }
@@ -58,21 +57,8 @@ impl Session {
         self.start_lines(id, text, Some(prepared));
     }
 
-    /// Applies [`Marker::EarlierLinks`] and [`Marker::CurrentLinks`], unless an attempt has fixed the rules.
-    fn select_links(&mut self, text: &str) {
-        let rules = self.world.env.rules;
-        if Marker::CurrentLinks.is_in(text) {
-            if std::mem::take(&mut self.replays_earlier_links) {
-                self.world.set_rules(Rules { links_follow_tcp: true, ..rules });
-            }
-        } else if Marker::EarlierLinks.is_in(text) && rules == Rules::CURRENT {
-            self.replays_earlier_links = true;
-            self.world.set_rules(Rules { links_follow_tcp: false, ..rules });
-        }
-    }
-
     pub(super) fn start_lines(&mut self, id: TerminalId, text: &str, prepared: Option<PreparedLine>) {
-        let host = self.terminals[id.0].host;
+        let host = self.terminals[id].host;
         self.record_input(Input::Typed { terminal: id, text: text.into() });
         if let Some(handover) = Handover::parse(text) {
             return self.apply_handover(id, handover);
@@ -81,20 +67,14 @@ impl Session {
             self.require_settings();
         }
         self.update_restriction(id, text);
-        match Directive::parse(text) {
-            Some(Directive::Rules(model)) => {
-                self.replays_earlier_links = false;
-                self.world.set_rules(Rules::of_model(&model));
-            }
-            Some(directive) => self.lesson_limits.apply(id, directive),
-            None => self.select_links(text),
+        let directive = Directive::parse(text);
+        self.select_model(id, text, directive.as_ref());
+        if let Some(directive) = directive {
+            self.lesson_limits.apply(id, directive);
         }
-        self.terminals[id.0].shell.set_grammar(shell::grammar(&self.world.env.rules));
         let lines = self.begin_lines(host, text);
-        self.terminals[id.0].start(self.inputs.len() - 1, text, lines.into(), prepared, &self.world.env.rules);
-        if let Err(index) = self.busy.binary_search(&id) {
-            self.busy.insert(index, id);
-        }
+        self.terminals[id].start(self.inputs.len() - 1, text, lines.into(), prepared, &self.world.env.rules);
+        self.terminals.mark_busy(id);
         self.run_terminals();
     }
 }

@@ -255,7 +255,7 @@ impl Session {
 
     /// Notes a file or the standard input that a terminal's docker client reads.
     pub(super) fn note_client_file(&mut self, id: TerminalId, path: &str, content: &Arc<[u8]>) {
-        let Some(command) = &self.terminals[id.0].running else { return };
+        let Some(command) = &self.terminals[id].running else { return };
         let has_option = |name: &str| command.words.iter().any(|word| word.starts_with(name));
         let item = if has_option("--password-stdin") {
             Confidential::Credential("password".into(), decode_lossy(content).trim().into())
@@ -276,7 +276,7 @@ impl Session {
     /// Notes a request that a terminal's docker client sends.
     pub(super) fn note_request(&mut self, id: TerminalId, request: &Request) {
         // The arrivals of a workload are many, and have nothing but what their scenario says.
-        let is_arrival = self.terminals[id.0].runs_arrival();
+        let is_arrival = self.terminals[id].runs_arrival();
         if is_arrival || !(request.is_mutating() || matches!(request, Request::ContainerExec(_))) {
             return;
         }
@@ -315,7 +315,7 @@ impl Session {
     }
 
     fn runs_api_call(&self, id: TerminalId) -> bool {
-        let process = self.terminals[id.0].process.as_ref();
+        let process = self.terminals[id].process.as_ref();
         matches!(process, Some(Process::Docker { args, .. }) if args.first().is_some_and(|word| word == API_COMMAND))
     }
 }

@@ -16,8 +16,9 @@ use super::files::file_error::file_error;
 use super::files::saves::Save;
 use super::host::{Context, ssh};
 use super::interpreter::{POLL, POLL_EVERY};
-use super::shell::verb::{Aspect, ClockChange, DiskState, KillTarget, help_text};
-use super::shell::verb::{ImageChange, LabCommand, parse_command, parse_with_one_name};
+use super::shell::verb::{
+    Aspect, ClockChange, DiskState, ImageChange, KillTarget, LabCommand, help_text, parse_command, parse_with_one_name,
+};
 use super::terminal::Process;
 use super::timeline::NOW;
 use super::{Directive, Mark, Session, TerminalId};
@@ -44,7 +45,7 @@ impl Session {
         self.log_start(id, named.as_deref().unwrap_or(text).split_whitespace().map(str::to_owned).collect());
         match named.and_then(|text| self.check_allowed(id, &text).map(|()| text)) {
             Ok(text) => self.execute_verb(id, &text),
-            Err(error) => self.terminals[id.0].reject(1, error),
+            Err(error) => self.terminals[id].reject(1, error),
         }
     }
 
@@ -52,16 +53,16 @@ impl Session {
     pub(super) fn execute_verb(&mut self, id: TerminalId, text: &str) {
         let parse = if self.world.env.rules.faults_take_several_names { parse_command } else { parse_with_one_name };
         // A command may set a status of its own, as `load stop` does if its loads have already ended.
-        self.terminals[id.0].status = 0;
+        self.terminals[id].status = 0;
         let result = match parse(text) {
             Ok(LabCommand::Ssh(destination)) => return ssh::run(&mut Context::new(self, id), &[&destination], None),
             Ok(command) => self.run_lab_command(id, &command, text),
             Err(error) => Err(Text::join([error.summary(), text.into()], ": ")),
         };
         match result {
-            Ok(Some(text)) => self.terminals[id.0].print_message(text),
+            Ok(Some(text)) => self.terminals[id].print_message(text),
             Ok(None) => {}
-            Err(text) => self.terminals[id.0].reject(1, text),
+            Err(text) => self.terminals[id].reject(1, text),
         }
     }
 
@@ -92,11 +93,11 @@ impl Session {
         let subjects: Vec<String> = names.iter().map(|name| format!("{name} {}", options.join(" "))).collect();
         let mut status = i32::from(subjects.is_empty());
         if subjects.is_empty() {
-            self.terminals[id.0].warn(t!(verb_why_empty));
+            self.terminals[id].warn(t!(verb_why_empty));
         }
         for (index, subject) in subjects.iter().enumerate() {
             let explanation = self.why_text(id, subject);
-            let terminal = &mut self.terminals[id.0];
+            let terminal = &mut self.terminals[id];
             match explanation {
                 Ok(text) if index > 0 => terminal.print_message(Text::join([Text::default(), text], "\n")),
                 Ok(text) => terminal.print_message(text),
@@ -106,7 +107,7 @@ impl Session {
                 }
             }
         }
-        self.terminals[id.0].status = status;
+        self.terminals[id].status = status;
     }
 
     pub(super) fn hosts(&self, names: &[impl AsRef<str>]) -> Result<Vec<HostId>, Text> {
@@ -184,7 +185,7 @@ impl Session {
         self.world.inject(fault, text)?;
         self.note_write(id);
         // Record the host on which the command was typed.
-        let (event, host) = (self.world.env.kernel.current(), self.terminals[id.0].host);
+        let (event, host) = (self.world.env.kernel.current(), self.terminals[id].host);
         self.world.env.remark_command(event, host, text.into());
         Ok(None)
     }
@@ -214,7 +215,7 @@ impl Session {
             LabCommand::On { host } => {
                 let home = self.home();
                 let host = self.host(host)?;
-                let terminal = &mut self.terminals[id.0];
+                let terminal = &mut self.terminals[id];
                 if let Some(pid) = terminal.foreground {
                     terminal.shell.forget_sessions(pid);
                     terminal.ssh_depth = 0;
@@ -242,7 +243,7 @@ impl Session {
                 if reads_only_time && condition.judge(&WorldView(&self.world)) == Verdict::True {
                     return Ok(Some(t!(wait_already_passed, now = self.world.now()).line()));
                 }
-                let client = self.new_client(id);
+                let client = self.terminals.new_client(id);
                 let deadline = self.world.now().saturating_add(limit);
                 // Schedule an event at the deadline, so that the timeout is detected.
                 self.world.client_timer(client, 0, limit);
@@ -250,7 +251,7 @@ impl Session {
                     self.world.client_timer(client, POLL, POLL_EVERY);
                 }
                 let watcher = Box::new(Watcher::new(condition));
-                self.terminals[id.0].process = Some(Process::Until { watcher, deadline, client });
+                self.terminals[id].process = Some(Process::Until { watcher, deadline, client });
                 return Ok(None);
             }
             LabCommand::Kill { target: KillTarget::Named(name) } => match self.world.host_named(name) {
@@ -290,7 +291,7 @@ impl Session {
             {
                 // Workers do not listen on this port, so the rule has no effect.
                 let message = t!(verb_block_worker, port = SWARM_PORT, host);
-                self.terminals[id.0].warn(message);
+                self.terminals[id].warn(message);
                 Fault::Block { host: self.host(host)?, port: SWARM_PORT }
             }
             LabCommand::Block { host, port, out: false } => Fault::Block { host: self.host(host)?, port: *port },
@@ -380,7 +381,7 @@ impl Session {
             }
             LabCommand::Put { local, path } => {
                 let (local, path) = (local.clone(), path.clone());
-                self.terminals[id.0].process = Some(Process::Put { local, path });
+                self.terminals[id].process = Some(Process::Put { local, path });
                 return Ok(None);
             }
             LabCommand::Undo | LabCommand::Fork | LabCommand::Seek { .. } => {
@@ -395,7 +396,7 @@ impl Session {
             }
             LabCommand::Load(command) => {
                 let load = self.start_load(id, command)?;
-                self.terminals[id.0].process = Some(Process::Load { client: ClientId(load), load });
+                self.terminals[id].process = Some(Process::Load { client: ClientId(load), load });
                 return Ok(None);
             }
             LabCommand::ListLoads => return Ok(Some(self.job_table(id))),
@@ -441,14 +442,14 @@ impl Session {
     /// Passes a local file or terminal input, or the error from reading it, to the waiting command.
     pub(super) fn on_input_supplied(&mut self, id: TerminalId, content: Result<Arc<[u8]>, String>) {
         let now = self.world.now().nanos();
-        if let Some(Process::Docker { client, machine, .. }) = self.terminals[id.0].process.as_mut()
+        if let Some(Process::Docker { client, machine, .. }) = self.terminals[id].process.as_mut()
             && machine.awaits_terminal_input()
         {
             let (client, path) = (*client, TERMINAL.to_owned());
             let actions = machine.handle(ClientInput::File { path, content }, now);
             return self.apply_actions(id, client, actions);
         }
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         let Some(Process::Put { .. }) = terminal.process.as_ref() else { return };
         let Some(Process::Put { local, path }) = terminal.process.take() else { return };
         match content {
@@ -457,10 +458,10 @@ impl Session {
                 let host = terminal.host;
                 let path = self.path_at(id, &path);
                 if let Some(note) = self.merge_note(host, &path, &content) {
-                    self.terminals[id.0].announce(note);
+                    self.terminals[id].announce(note);
                 }
                 if let Some(note) = self.already_recorded_note(&path, &content) {
-                    self.terminals[id.0].announce(note);
+                    self.terminals[id].announce(note);
                 }
                 self.keep_file(Some(host), &path, &content);
                 self.imports.set_origin(&path, &local);

@@ -1,6 +1,6 @@
 //! Source positions and syntax errors.
 
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use std::fmt;
 
 /// A range of bytes in the text that was parsed.
@@ -105,6 +105,11 @@ pub struct LocatedError {
 impl LocatedError {
     pub(crate) fn new(span: Span, message: Text) -> Self {
         Self { span, message, help: None, incomplete: false }
+    }
+
+    /// Whether a real shell would accept the syntax.
+    pub(crate) fn is_unmodelled(&self) -> bool {
+        self.message.mentions(id::syntax_not_modelled) || self.message.mentions(id::syntax_parameter_form)
     }
 
     pub(crate) fn help(mut self, help: Text) -> Self {

@@ -20,7 +20,7 @@ pub(crate) use programs::DEFAULT_PATH;
 
 use super::expand::Error;
 use super::syntax::List;
-use super::{Effect, Environment, Flavor, Grammar, Pid, Stream, System, limits, text, tools};
+use super::{Effect, Environment, Flavor, Grammar, LocatedError, Pid, Stream, System, limits, text, tools};
 use crate::engine::work;
 use crate::i18n::{Text, t};
 use control::Frame;
@@ -207,7 +207,7 @@ impl Shell {
             // An owner that refuses `&` cannot run anything between two lines.
             if self.grammar.no_background.is_some() && self.processes[1..].iter().any(Process::is_alive) {
                 self.abort(status);
-                return Effect::Notice(t!(shell_jobs_killed));
+                return Effect::Unmodelled(t!(shell_jobs_killed));
             }
             Effect::Done(status)
         } else {
@@ -360,8 +360,14 @@ impl Shell {
         self.set_status(status);
     }
 
+    /// Like [`Self::refuse`], for something that works in a real shell.
+    fn refuse_unmodelled(&mut self, status: i32, notice: Text) {
+        self.effects.push_back(Effect::Unmodelled(notice));
+        self.set_status(status);
+    }
+
     fn not_modelled(&mut self, feature: &str) {
-        self.refuse(2, t!(shell_not_modelled, feature));
+        self.refuse_unmodelled(2, t!(shell_not_modelled, feature));
     }
 
     /// Parses a script, or reports why it cannot.
@@ -374,7 +380,11 @@ impl Shell {
             parsed = super::parse(source, Grammar::default());
         }
         self.had_syntax_error |= parsed.is_err();
-        parsed.map_err(|error| self.refuse(2, error.report(source))).ok()
+        let refuse = |error: LocatedError| match error.is_unmodelled() {
+            true => self.refuse_unmodelled(2, error.report(source)),
+            false => self.refuse(2, error.report(source)),
+        };
+        parsed.map_err(refuse).ok()
     }
 }
 

@@ -205,8 +205,10 @@ pub(crate) struct Exec {
 pub(crate) enum Effect {
     /// Output that no pipe or file took. `text` is the English rendering of `message`, if there is one.
     Output { stream: Stream, text: String, message: Option<Arc<Text>> },
-    /// Something is not modelled or exceeds a limit. Redirections cannot hide it.
+    /// A syntax error, a limit or a remark. Redirections cannot hide it.
     Notice(Text),
+    /// Likewise, something that is not modelled, so that a real shell may go on differently.
+    Unmodelled(Text),
     /// Call `finish(pid, 0)` after this long. [`Duration::MAX`] means never.
     Sleep { pid: Pid, duration: Duration },
     /// Run a program, pass its output to `write`, then call `finish`.

@@ -26,9 +26,9 @@ pub(super) use options::Options;
 pub(super) use words::xargs;
 
 use super::limits::{PATH_BYTES, TOOL_BYTES, WORK};
+use super::system::Effect;
 use super::text::{decode, encode};
 use super::{Environment, Flavor, Metadata, NOT_FOUND, System, absolute};
-use crate::i18n::Text;
 
 pub(super) type Tool = fn(&mut Context<'_>, &[&str]) -> Outcome;
 pub(super) type Outcome = Result<(), Failure>;
@@ -205,7 +205,7 @@ pub(super) struct Context<'a> {
     /// A setting that is not modelled, and that the tool has run without.
     pub ignored: Option<String>,
     /// A notice to show beside the result.
-    pub note: Option<Text>,
+    pub note: Option<Effect>,
     reads_stdin: bool,
     pub streaming: bool,
     pub consumed: usize,

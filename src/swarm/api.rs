@@ -13,6 +13,7 @@ mod cluster;
 mod container;
 mod container_spec;
 pub(crate) mod distribution;
+mod error;
 mod file;
 mod filters;
 mod generic;
@@ -35,10 +36,11 @@ mod task;
 pub(crate) mod template;
 pub mod time;
 
-pub(crate) use cause::{ConnectError, ErrorCause, PullFailure};
+pub(crate) use cause::{ConnectError, ErrorCause, ExecFailure, ExecProblem, FileFailure, MountFailure, PullFailure};
 pub use cluster::*;
 pub use container::*;
 pub use container_spec::*;
+pub use error::*;
 pub use file::*;
 pub use filters::Filters;
 pub use generic::*;
@@ -492,92 +494,6 @@ impl Response {
                 | Response::ImageRemoved(_)
                 | Response::ImagesPruned(_)
         )
-    }
-}
-
-/// A daemon error, which the client prints after `Error response from daemon: `.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{message}")]
-pub struct ApiError {
-    /// The HTTP status.
-    pub status: u16,
-    /// The message, including the gRPC prefix where Docker shows one.
-    pub message: String,
-    pub(crate) cause: ErrorCause,
-}
-
-impl ApiError {
-    /// An error of the engine itself (no gRPC wrapping).
-    pub fn new(status: u16, message: impl Into<String>) -> Self {
-        Self { status, message: message.into(), cause: ErrorCause::Other }
-    }
-
-    pub(crate) fn because(self, cause: ErrorCause) -> Self {
-        Self { cause, ..self }
-    }
-
-    /// An error that came from SwarmKit over gRPC: `rpc error: code = CODE desc = TEXT`.
-    pub fn grpc(code: Code, description: impl AsRef<str>) -> Self {
-        Self::new(code.http_status(), format!("rpc error: code = {code:?} desc = {}", description.as_ref()))
-    }
-}
-
-/// The gRPC codes that Swarm uses. Error messages print a variant's name, which must stay gRPC's.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Code {
-    Unknown,
-    InvalidArgument,
-    DeadlineExceeded,
-    NotFound,
-    AlreadyExists,
-    PermissionDenied,
-    FailedPrecondition,
-    Aborted,
-    Unimplemented,
-    Unavailable,
-}
-
-impl Code {
-    /// How the daemon maps the code to HTTP (raft-and-security.md §4.2).
-    pub fn http_status(self) -> u16 {
-        match self {
-            Code::InvalidArgument | Code::FailedPrecondition => 400,
-            Code::PermissionDenied => 403,
-            Code::NotFound => 404,
-            Code::AlreadyExists => 409,
-            Code::Unimplemented => 501,
-            Code::Unavailable => 503,
-            _ => 500,
-        }
-    }
-}
-
-/// Why a request got no response.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum NoAnswer {
-    /// The socket file is missing: dockerd was shut down cleanly.
-    NoSocket,
-    /// The socket file exists but refuses connections: dockerd was killed.
-    Refused,
-    /// The daemon died while handling the request.
-    Died,
-}
-
-/// The result of a request.
-pub type Answer = Result<Response, Failure>;
-
-/// Why there is no [`Response`].
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Failure {
-    /// The daemon returned an error.
-    Api(ApiError),
-    /// The daemon did not respond.
-    NoAnswer(NoAnswer),
-}
-
-impl From<ApiError> for Failure {
-    fn from(error: ApiError) -> Self {
-        Failure::Api(error)
     }
 }
 

@@ -25,6 +25,7 @@ use super::object::{FileKey, Node, NodeDescription, NodeKey, NodeState, Role, Ta
 use super::store::{ChangeReason, Event, State, Transaction};
 use crate::engine::{Duration, Seed, Time};
 use crate::net::HostId;
+use crate::swarm::object::StatusReason;
 use dependencies::Dependencies;
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -43,10 +44,6 @@ const ORPHAN_AFTER: Duration = Duration::from_hours(24);
 /// Maximum number of re-registrations of a node without a pause of [`RATE_PAUSE`].
 const RATE_LIMIT: u32 = 3;
 const RATE_PAUSE: Duration = Duration::from_secs(8);
-
-const MESSAGE_UNKNOWN: &str = "Node moved to \"unknown\" state due to leadership change in cluster";
-const MESSAGE_DOWN: &str = "heartbeat failure";
-const MESSAGE_DOWN_FROM_UNKNOWN: &str = "heartbeat failure for node in \"unknown\" state";
 
 /// The leader's dispatcher.
 #[derive(Clone, Debug)]
@@ -105,7 +102,7 @@ struct Session {
 #[derive(Clone, Debug)]
 struct NodeUpdate {
     state: NodeState,
-    message: &'static str,
+    reason: StatusReason,
     registration: Option<(Ipv4Addr, Arc<NodeDescription>, Option<RootId>)>,
 }
 
@@ -280,7 +277,7 @@ impl Dispatcher {
             key,
             NodeUpdate {
                 state: NodeState::Ready,
-                message: "",
+                reason: StatusReason::None,
                 registration: Some((addr, description.clone(), issuer)),
             },
         );
@@ -315,11 +312,11 @@ impl Dispatcher {
 
     fn heartbeat_due(&mut self, node: NodeKey, state: &State, now: Time, out: &mut Outbox) {
         let Some(session) = self.sessions.get(&node).filter(|session| session.deadline <= now) else { return };
-        let message = if session.id == 0 { MESSAGE_DOWN_FROM_UNKNOWN } else { MESSAGE_DOWN };
+        let reason = if session.id == 0 { StatusReason::NotRegistered } else { StatusReason::MissedHeartbeats };
         self.sessions.remove(&node);
         self.registering.retain(|&key| key != node);
         if state.nodes.get(node).is_some() {
-            self.node_updates.insert(node, NodeUpdate { state: NodeState::Down, message, registration: None });
+            self.node_updates.insert(node, NodeUpdate { state: NodeState::Down, reason, registration: None });
             self.schedule_flush(now, out);
             self.down_since.insert(node, now);
             out.set_timer(now + ORPHAN_AFTER, LeaderTimer::Orphan(node));
@@ -405,7 +402,7 @@ impl Dispatcher {
             for node in nodes {
                 let mut node = (*node).clone();
                 node.status.state = NodeState::Unknown;
-                node.status.message = MESSAGE_UNKNOWN;
+                node.status.reason = StatusReason::LeaderChanged;
                 tx.put_node(node, ChangeReason::Heartbeats);
             }
         }
@@ -413,7 +410,7 @@ impl Dispatcher {
             let Some(node) = tx.state().nodes.get(key) else { continue };
             let mut node = (**node).clone();
             node.status.state = update.state;
-            node.status.message = update.message;
+            node.status.reason = update.reason;
             if let Some((addr, description, issuer)) = update.registration {
                 node.certificate.issuer = issuer.or(node.certificate.issuer);
                 node.status.addr = addr;

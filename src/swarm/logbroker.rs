@@ -11,7 +11,7 @@
 //! Source: moby/swarmkit `manager/logbroker` (broker.go, subscription.go), `agent/worker.go`; grpc-go's server
 //! transport, which sets a TCP user timeout of 20 s.
 
-use super::api::{ApiError, LogLine, LogPart, Request};
+use super::api::{ApiError, Code, LogLine, LogPart, Request};
 use super::component::{LeaderTimer, Outbox};
 use super::controlapi::{find_service, find_task};
 pub use super::dispatcher::protocol::{LogSelector, SubscriptionChange, SubscriptionMessage};
@@ -99,17 +99,14 @@ impl Subscription {
         }
     }
 
-    fn outcome(&self) -> Result<(), String> {
+    fn outcome(&self) -> Result<(), ApiError> {
         let pending = self.pending.values().map(|task| format!("task {} has not been scheduled", task.text()));
         let reasons: Vec<String> = self.errors.iter().cloned().chain(pending).collect();
         if reasons.is_empty() {
             return Ok(());
         }
-        Err(format!(
-            "rpc error: code = Unknown desc = warning: incomplete log stream. some logs could not be retrieved for the \
-             following reasons: {}",
-            reasons.join(", ")
-        ))
+        let text = "warning: incomplete log stream. some logs could not be retrieved for the following reasons";
+        Err(ApiError::grpc(Code::Unknown, format!("{text}: {}", reasons.join(", "))))
     }
 }
 
@@ -283,7 +280,7 @@ impl LogBroker {
     /// Cancels all subscriptions when leadership is lost.
     pub fn stop(&mut self) {
         for (_, subscription) in std::mem::take(&mut self.subscriptions) {
-            let ended = Some(Err("rpc error: code = Canceled desc = context canceled".to_owned()));
+            let ended = Some(Err(ApiError::canceled("rpc error: code = Canceled desc = context canceled")));
             let part = LogPart { stream: subscription.subscriber.stream, ended, ..LogPart::default() };
             self.parts.push((subscription.subscriber, part));
         }

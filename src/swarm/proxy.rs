@@ -57,9 +57,24 @@ pub(crate) struct Report {
 /// Why a proxy's configuration is not in effect.
 #[derive(Debug)]
 pub(crate) enum LoadError {
-    /// The real program rejects it with this message.
-    Fatal(String),
+    Fatal(Rejection),
     NotUnderstood(Text),
+}
+
+/// The error with which the real program rejects a configuration.
+#[derive(Clone, Debug)]
+pub(crate) struct Rejection {
+    pub message: String,
+    /// The file that has the error.
+    file: Option<String>,
+    /// It also depends on the files around that one, as a duplicate or a directive in the wrong block does.
+    involves_others: bool,
+}
+
+impl<T: Into<String>> From<T> for Rejection {
+    fn from(message: T) -> Self {
+        Self { message: message.into(), file: None, involves_others: true }
+    }
 }
 
 /// A request as a proxy receives it.

@@ -106,6 +106,8 @@ pub struct CommandOutput {
     pub took: Duration,
     /// Downloads, as file name and content.
     pub saved: Vec<(String, String)>,
+    /// The program was asked for something that is not modelled.
+    pub is_unmodelled: bool,
 }
 
 impl CommandOutput {
@@ -121,8 +123,12 @@ impl CommandOutput {
         Self::failed(status, format!("{NOTICE}{text}\n"))
     }
 
+    pub(crate) fn unmodelled(status: i32, text: &Text) -> Self {
+        Self { is_unmodelled: true, ..Self::notice(status, text) }
+    }
+
     pub(crate) fn unsupported(program: &str, option: &str) -> Self {
-        Self::notice(2, &t!(container_option_not_modelled, program, option))
+        Self::unmodelled(2, &t!(container_option_not_modelled, program, option))
     }
 
     pub(crate) fn after(self, took: Duration) -> Self {

@@ -7,6 +7,7 @@ use super::object::{Id, Member, NodeKey, Role};
 use super::store::Proposal;
 use crate::net::{Boot, HostId};
 use crate::raft::{MemberId, Message};
+use crate::swarm::api::ApiError;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -93,8 +94,8 @@ pub enum Body {
         number: u64,
         /// The requesting host.
         host: HostId,
-        /// The Raft ID and member list, or the error message.
-        result: Arc<Result<MemberGrant, String>>,
+        /// The Raft ID and member list, or the error.
+        result: Arc<Result<MemberGrant, ApiError>>,
         /// The manager that forwards the response, if any.
         via: Option<HostId>,
     } = 9,
@@ -120,7 +121,7 @@ pub enum Body {
         /// The joining host.
         host: HostId,
         /// The new node and the managers, or the gRPC error message.
-        result: Arc<Result<JoinGrant, JoinError>>,
+        result: Arc<Result<JoinGrant, ApiError>>,
         /// The manager that forwards the response, if any.
         via: Option<HostId>,
     } = 13,
@@ -190,13 +191,6 @@ pub struct MemberGrant {
     pub members: Vec<Member>,
     /// The cluster's lineage.
     pub lineage: crate::swarm::store::LineageId,
-}
-
-/// The response to a rejected join request.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct JoinError {
-    /// The message that `docker swarm join` prints after the daemon's error prefix.
-    pub message: String,
 }
 
 /// A packet between two daemons: a segment of a connection on port 2377.

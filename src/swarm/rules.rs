@@ -12,6 +12,17 @@ macro_rules! rules {
             $($model,)+
         }
 
+        impl Model {
+            pub(crate) const ALL: &[Self] = &[$(Self::$model),+];
+
+            /// The first version with its rules.
+            pub(crate) fn version(self) -> &'static str {
+                match self {
+                    $(Self::$model => [$($version),+][0],)+
+                }
+            }
+        }
+
         /// The behaviours that a later model corrected or added. Each is true in the current model.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub(crate) struct Rules {

@@ -480,7 +480,7 @@ impl Advisor<'_> {
             _ if cause.contains("command traefik error") => {
                 Advice::without_fix("command", "correct that option for this version of Traefik")
             }
-            _ if cause.contains("share no network") => {
+            _ if self.drill.isolated.contains(&self.service.name) => {
                 Advice::without_fix("networks", "attach both services to one network")
             }
             _ if cause.contains("nginx: [emerg]")
@@ -503,14 +503,12 @@ impl Advisor<'_> {
                 }
             }
             None | Some(ErrorCause::Exited { is_unhealthy: true }) => check("healthcheck", "the health check"),
-            Some(ErrorCause::Exited { is_unhealthy: false } | ErrorCause::Exec) => {
+            Some(ErrorCause::Exited { is_unhealthy: false } | ErrorCause::Exec(_)) => {
                 check("command", "the command, the required variables and the memory limit")
             }
-            Some(ErrorCause::Mount) => Advice::without_fix("volumes", "correct the mount"),
+            Some(ErrorCause::Mount(_)) => Advice::without_fix("volumes", "correct the mount"),
             Some(ErrorCause::Pull(_)) => check("image", "the image name and tag"),
-            Some(ErrorCause::Unschedulable(_) | ErrorCause::DiskFull | ErrorCause::Other) => {
-                check("", "what its error names")
-            }
+            Some(_) => check("", "what its error names"),
         }
     }
 }

@@ -99,10 +99,6 @@ fn reason(world: &World, state: &State, task: &Task) -> Text {
         ErrorCause::Pull(failure) if failure.is_not_found() => t!(picture_image_not_found),
         ErrorCause::Pull(_) => t!(picture_pull_failed),
         // Go wraps errors from the outside in, so the first clause says what failed.
-        ErrorCause::Unschedulable(_)
-        | ErrorCause::DiskFull
-        | ErrorCause::Mount
-        | ErrorCause::Exec
-        | ErrorCause::Other => error.split(": ").next().unwrap_or(error).into(),
+        _ => error.split(": ").next().unwrap_or(error).into(),
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{Replies, Survey};
 use crate::docker::compose::convert::NAMESPACE;
-use crate::i18n::Text;
+use crate::i18n::{Text, id};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::{familiar, without_digest};
 use crate::swarm::object::Service;
@@ -77,7 +77,7 @@ impl Survey<'_> {
         }
         let image = familiar(without_digest(&container.image));
         self.world.env.assumptions.iter().any(|assumption| match assumption {
-            Text::Message("proxy_not_modelled" | "proxy_not_understood", arguments) => {
+            Text::Message(id::proxy_not_modelled | id::proxy_not_understood, arguments) => {
                 arguments.contains(&("image", image.into()))
             }
             _ => false,

@@ -9,7 +9,7 @@ pub(super) mod verdict;
 
 use super::base::context::Context;
 pub(crate) use super::base::finding::Level;
-use super::base::finding::{Finding, Severity, argument, message_id};
+use super::base::finding::{Finding, Severity, message_id};
 use super::base::question::Question;
 use super::rules::cluster::{link, membership, node, quorum};
 use super::rules::commands::command;
@@ -18,7 +18,7 @@ use super::rules::requests::request;
 use super::rules::services::replicas::{self, Replicas};
 use super::rules::services::{configuration, service, update};
 use super::rules::tasks::failure;
-use crate::i18n::{Text, t};
+use crate::i18n::{MessageId, Text, id, t};
 use crate::net::Quality;
 use crate::swarm::object::Service;
 use crate::swarm::world::quorum::Quorum;
@@ -121,7 +121,7 @@ impl Entry {
 /// Why a request or a service fails. The texts may quote commands.
 pub(crate) struct Cause {
     /// The message that states it, and the DNS name that it is about, if any.
-    pub(crate) id: &'static str,
+    pub(crate) id: MessageId,
     pub(crate) name: Option<String>,
     /// It only passes on the problem of something else.
     pub(crate) is_indirect: bool,
@@ -135,7 +135,7 @@ impl Cause {
     fn of(finding: Finding) -> Self {
         Self {
             id: message_id(&finding.cause),
-            name: argument(&finding.cause, "name").map(Text::to_string),
+            name: finding.cause.argument("name").map(Text::to_string),
             is_indirect: finding.lead.is_some(),
             summary: finding.summary(),
             is_guess: finding.is_guess(),
@@ -226,7 +226,7 @@ impl Assessment {
         if entries.iter().all(|entry| matches!(entry.level, Level::Healthy | Level::AtRisk) || entry.is_quorum_loss()) {
             let mut probed = probed.clone();
             for risk in entries.iter().filter(|entry| entry.level == Level::AtRisk) {
-                probed.retain(|new| new.finding.cause != risk.finding.cause && !new.finding.is("cause_last_hop"));
+                probed.retain(|new| new.finding.cause != risk.finding.cause && !new.finding.is(id::cause_last_hop));
             }
             entries.extend(probed);
         }
@@ -279,7 +279,7 @@ impl Assessment {
         let own = self.entries.iter().chain(&self.earlier).filter(|entry| entry.is_about_service(name));
         let mut findings: Vec<Finding> = own.map(|entry| entry.finding.clone()).collect();
         if let Some(service) = cx.service(name)
-            && (is_finished_job(cx, service) || findings.iter().any(|own| own.is("cause_pending_unexamined")))
+            && (is_finished_job(cx, service) || findings.iter().any(|own| own.is(id::cause_pending_unexamined)))
         {
             findings = service_findings(cx, service);
         }
@@ -342,7 +342,7 @@ impl Assessment {
 
     /// Why it is unknown whether anything is failing, even in a healthy swarm.
     pub(super) fn doubt(&self) -> Option<&Finding> {
-        self.entries.iter().map(|entry| &entry.finding).find(|finding| finding.is("cause_guessed_path"))
+        self.entries.iter().map(|entry| &entry.finding).find(|finding| finding.is(id::cause_guessed_path))
     }
 
     /// The main cause and a stalled release, for a banner. The stall comes first if the cause is in its service.
@@ -360,17 +360,18 @@ impl Assessment {
     /// It leaves the count of replicas to the table of services.
     fn main_cause(&self) -> Option<Text> {
         let finding = self.causes().next()?;
-        Some(match (message_id(&finding.cause), argument(&finding.cause, "service")) {
-            ("cause_converging", Some(service)) => t!(verdict_tasks_changing, service),
-            ("cause_short_of_tasks", Some(service)) => t!(verdict_tasks_missing, service),
-            ("cause_partition", _) => self.partition.clone()?,
+        Some(match (message_id(&finding.cause), finding.cause.argument("service")) {
+            (id::cause_converging, Some(service)) => t!(verdict_tasks_changing, service),
+            (id::cause_short_of_tasks, Some(service)) => t!(verdict_tasks_missing, service),
+            (id::cause_partition, _) => self.partition.clone()?,
             _ => finding.summary(),
         })
     }
 
     /// The most harmful cause, apart from the existence of another swarm.
     pub(super) fn own_cause(&self) -> Option<Text> {
-        let own = self.causes().find(|finding| !finding.is("cause_separate_swarm") && !finding.is("cause_split_swarm"));
+        let own =
+            self.causes().find(|finding| !finding.is(id::cause_separate_swarm) && !finding.is(id::cause_split_swarm));
         own.map(Finding::summary)
     }
 
@@ -441,7 +442,7 @@ fn probe_failure(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
     }
     let probe = status.failed_probe.as_ref()?;
     let mut finding = diagnose_probe(cx, &Prober::new(cx.world).trace(probe)?)?;
-    if finding.severity != Severity::Error || finding.is("cause_last_hop") {
+    if finding.severity != Severity::Error || finding.is(id::cause_last_hop) {
         // A proxy may still have been waiting for its backend.
         finding = diagnose_probe(cx, &Prober::patient(cx.world).trace(probe)?).unwrap_or(finding);
     }
@@ -472,7 +473,7 @@ fn entries(cx: &Context<'_>) -> Vec<Entry> {
         all.extend(findings.into_iter().map(|finding| Entry::new(subject, topic, finding)));
     };
     let of_quorum = quorum::findings(cx);
-    let names_managers = of_quorum.iter().any(|finding| finding.is("cause_managers_off"));
+    let names_managers = of_quorum.iter().any(|finding| finding.is(id::cause_managers_off));
     let is_named = |host: &Host| names_managers && cx.votes(host) && host.daemon == DaemonState::Off;
     add("quorum", Topic::Quorum, of_quorum);
     for host in cx.hosts().filter(|host| !is_named(host)) {
@@ -521,7 +522,7 @@ fn service_findings(cx: &Context<'_>, service: &Service) -> Vec<Finding> {
     }
     let is_change = |finding: &Finding| finding.level == Some(Level::Changing);
     let is_failure = |finding: &Finding| finding.severity == Severity::Error && finding.level.is_none();
-    if let Some(parked) = findings.iter_mut().find(|own| own.is_setting && own.is("cause_scaled_to_zero")) {
+    if let Some(parked) = findings.iter_mut().find(|own| own.is_setting && own.is(id::cause_scaled_to_zero)) {
         parked.level = unsettled.level;
     } else if findings.iter().any(is_change) {
         findings.iter_mut().filter(|finding| is_change(finding)).for_each(|finding| finding.level = unsettled.level);

@@ -2,7 +2,7 @@
 
 use super::{Period, RECURRENCE, brief, has_cause_between};
 use crate::engine::{Duration, Time};
-use crate::i18n::t;
+use crate::i18n::{id, t};
 use crate::observe::assessment::Tone;
 use crate::observe::events::TaskEvent;
 use crate::report::restarts::{RestartLoop, some_of};
@@ -59,7 +59,7 @@ impl Period {
 
     /// Whether its verdict says that this service, and no other, fails in part or in full.
     fn is_failure_of(&self, service: &str) -> bool {
-        let is_overload = self.text.contains(&t!(verdict_slow).to_string());
+        let is_overload = self.verdict.mentions(id::verdict_slow);
         self.is_downtime_of(service) || (self.has_detail(service) && !is_overload)
     }
 
@@ -69,7 +69,7 @@ impl Period {
     }
 
     fn has_detail(&self, detail: impl Display) -> bool {
-        self.text.ends_with(&format!("({detail})"))
+        self.verdict.argument("detail").is_some_and(|own| own.to_string() == detail.to_string())
     }
 }
 

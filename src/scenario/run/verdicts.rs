@@ -1,6 +1,7 @@
 //! Records how the two verdicts of `why`, on the services and on the control plane, and the replica counts change during a run.
 
 use crate::engine::{Duration, Time};
+use crate::i18n::Text;
 use crate::observe::assessment::{Tone, Verdict};
 use crate::session::Session;
 use crate::swarm::object::{Mode, NodeKey, NodeState, Task, TaskState};
@@ -23,6 +24,8 @@ pub(crate) struct VerdictChange {
     pub(crate) at: Time,
     pub(crate) tone: Tone,
     pub(crate) state: String,
+    /// The message from which `state` was rendered.
+    pub(crate) message: Text,
 }
 
 /// The verdicts on the largest swarm of a run.
@@ -210,13 +213,14 @@ impl VerdictLog {
 fn record(changes: &mut Vec<VerdictChange>, at: Time, verdict: &Verdict, detail: usize) {
     let states = verdict.states();
     let detail = if verdict.tone >= Tone::Warning { detail } else { 0 };
-    let state = states[states.len().saturating_sub(1 + detail)].to_string();
+    let message = states[states.len().saturating_sub(1 + detail)].clone();
+    let state = message.to_string();
     // A step can start before a change that was foreseen.
     changes.truncate(changes.partition_point(|change| change.at < at));
     match changes.last_mut() {
         // Services that serve are busy while another one starts.
         Some(last) if last.state == state => last.tone = last.tone.min(verdict.tone),
-        _ => changes.push(VerdictChange { at, tone: verdict.tone, state }),
+        _ => changes.push(VerdictChange { at, tone: verdict.tone, state, message }),
     }
 }
 

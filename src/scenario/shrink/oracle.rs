@@ -3,6 +3,7 @@
 use super::draft::{Draft, Original, Target, mentions};
 use crate::confidential::ConfidentialValues;
 use crate::engine::{Duration, Time};
+use crate::i18n::MessageId;
 use crate::observe::{Root, View, WorldView};
 use crate::scenario::files::ScenarioFile;
 use crate::scenario::run::RunOptions;
@@ -70,7 +71,7 @@ pub(super) struct Oracle<'a> {
     options: RunOptions,
     /// Cached verdicts, keyed by the digest of a candidate's text.
     verdicts: BTreeMap<String, Verdict>,
-    causes: BTreeMap<String, Option<&'static str>>,
+    causes: BTreeMap<String, Option<MessageId>>,
     pub(super) runs: usize,
 }
 
@@ -127,7 +128,7 @@ impl<'a> Oracle<'a> {
     }
 
     /// The cause that a report would name for the failure of an expectation.
-    pub(super) fn cause(&mut self, draft: &Draft, symptom: &Symptom) -> Option<&'static str> {
+    pub(super) fn cause(&mut self, draft: &Draft, symptom: &Symptom) -> Option<MessageId> {
         let text = self.original.render(draft);
         let key = digest(&[&text]);
         if let Some(cached) = self.causes.get(&key) {
@@ -138,7 +139,7 @@ impl<'a> Oracle<'a> {
         *self.causes.entry(key).or_insert(cause)
     }
 
-    fn explain(&mut self, plan: &Scenario, symptom: &Symptom) -> Option<&'static str> {
+    fn explain(&mut self, plan: &Scenario, symptom: &Symptom) -> Option<MessageId> {
         let condition = &plan.expectations.first()?.condition;
         self.runs += 1;
         Replay::new(plan, self.options.clone()).explain(condition, Time::ZERO + symptom.at).cause()

@@ -2,7 +2,7 @@
 
 use super::Finding;
 use crate::engine::{Duration, Time};
-use crate::i18n::Locale;
+use crate::i18n::{Locale, MessageId, id};
 use crate::observe::why::focus::Aspect;
 use crate::observe::why::{Explanation, Fact};
 use crate::observe::{View, WorldView};
@@ -23,9 +23,9 @@ const LEAD_UP: Duration = Duration::from_secs(30);
 /// The interval at which a replay looks for a failed request.
 const POLL: Duration = Duration::from_millis(100);
 /// The causes that only restate the failure.
-const SYMPTOMS: [&str; 3] = ["cause_converging", "cause_last_hop", "cause_task_not_running_yet"];
+const SYMPTOMS: [MessageId; 3] = [id::cause_converging, id::cause_last_hop, id::cause_task_not_running_yet];
 /// What `why` says if no rule applies.
-const NO_CAUSE: [&str; 2] = ["cause_last_change", "cause_nothing_found"];
+const NO_CAUSE: [MessageId; 2] = [id::cause_last_change, id::cause_nothing_found];
 
 /// Fills in [`Finding::faults`], [`Finding::why`] and [`Finding::cause`] for the expectations and output checks that did not pass in
 /// the run with this seed. `finished` is that run's final session, if the caller still has it.
@@ -58,7 +58,7 @@ pub(crate) struct Diagnosis {
     /// The paragraph of the first answer that states the cause. Empty if `why` has found none.
     summary: String,
     /// The ids of the messages that state the cause in the first answer. The last is the root.
-    causes: Vec<&'static str>,
+    causes: Vec<MessageId>,
 }
 
 impl Diagnosis {
@@ -85,7 +85,7 @@ impl Diagnosis {
     }
 
     /// The id of the cause, if `why` has found one.
-    pub(crate) fn cause(&self) -> Option<&'static str> {
+    pub(crate) fn cause(&self) -> Option<MessageId> {
         self.causes.last().copied().filter(|_| is_specific(&self.causes))
     }
 
@@ -94,12 +94,12 @@ impl Diagnosis {
     }
 }
 
-fn is_specific(causes: &[&str]) -> bool {
+fn is_specific(causes: &[MessageId]) -> bool {
     causes.last().is_some_and(|root| !SYMPTOMS.contains(root)) && !causes.iter().any(|id| NO_CAUSE.contains(id))
 }
 
 /// The causes before the advice. Those after it are of other findings.
-fn leading_causes(answer: &Explanation) -> Vec<&'static str> {
+fn leading_causes(answer: &Explanation) -> Vec<MessageId> {
     let facts = answer.facts();
     let opening = facts.iter().take_while(|fact| fact.kind != "next");
     opening.map(Fact::cause_ids).find(|ids| !ids.is_empty()).unwrap_or_default()

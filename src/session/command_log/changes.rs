@@ -2,7 +2,7 @@
 
 use crate::engine::Time;
 use crate::session::Session;
-use crate::swarm::api::{Answer, Failure, NoAnswer, Request};
+use crate::swarm::api::{Answer, ApiError, ErrorCause, Failure, NoAnswer, Request};
 use crate::swarm::object::Service;
 use crate::swarm::store::State;
 use crate::swarm::world::World;
@@ -74,7 +74,9 @@ impl Changes {
         change.effect = match answer {
             Ok(_) => Effect::Applied,
             Err(Failure::NoAnswer(NoAnswer::Died)) => Effect::Unknown,
-            Err(Failure::Api(error)) if super::failures::is_lost_answer(&error.message) => Effect::Unknown,
+            Err(Failure::Api(ApiError { cause: ErrorCause::Undecided | ErrorCause::Disconnected, .. })) => {
+                Effect::Unknown
+            }
             Err(_) => Effect::NotApplied,
         };
     }

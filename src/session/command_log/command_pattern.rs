@@ -74,12 +74,12 @@ fn docker_line(words: &[String]) -> Option<CommandLine> {
 
 impl Session {
     fn context_mut(&mut self, id: TerminalId) -> Option<&mut Context> {
-        self.terminals[id.0].running.as_mut()?.context.as_deref_mut()
+        self.terminals[id].running.as_mut()?.context.as_deref_mut()
     }
 
     /// Notes where the running command sends its next HTTP requests.
     pub(in crate::session) fn log_request(&mut self, id: TerminalId, (address, port): Address) {
-        let own = self.world.host(self.terminals[id.0].host).interface;
+        let own = self.world.host(self.terminals[id].host).interface;
         if let Some(context) = self.context_mut(id) {
             context.target = Some((if address.is_loopback() { own } else { address }, port));
         }

@@ -24,7 +24,6 @@ impl Session {
     ///
     /// The events are part of the fingerprint. They get no record yet, because a line may run much later, or never.
     pub(in crate::session) fn begin_lines(&mut self, host: HostId, text: &str) -> Vec<(usize, EventId)> {
-        self.select_faults(text);
         let is_traced = self.world.env.trace.is_on();
         self.keep_trace(false);
         let mut lines = Vec::new();
@@ -48,7 +47,7 @@ impl Session {
         pipeline: &Pipeline,
         following: Option<usize>,
     ) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         let Some(input) = terminal.inputs.front() else { return };
         let offset = pipeline.span.start;
         let Some(&(_, line)) = input.lines.iter().find(|(end, _)| offset < *end) else { return };

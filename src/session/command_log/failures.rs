@@ -4,6 +4,7 @@ use super::LoadForm;
 use crate::session::terminal::Process;
 use crate::session::{CompletedCommand, Session, TerminalId};
 use crate::shell;
+use crate::swarm::api::{Answer, ErrorCause, Failure, LogPart, NoAnswer, Response};
 use std::sync::Arc;
 
 /// Maximum number of failures that are buffered.
@@ -42,37 +43,62 @@ pub(crate) enum Unavailable {
     Leader,
 }
 
-const CONNECT_ERRORS: [&str; 2] = ["Cannot connect to the Docker daemon", "failed to connect to the docker API"];
-const HOST_ERRORS: [&str; 3] = ["error during connect", "is not a swarm manager", "no space left on device"];
-/// A manager that lags behind the leader serves an old version, so that an update is out of sequence.
-const REFUSALS: [&str; 3] = ["does not have a leader", "no elected cluster leader", "update out of sequence"];
+/// How far the requests of a command got.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(in crate::session) struct Contact {
+    /// A daemon has answered, if only with an error.
+    has_connected: bool,
+    /// Why the last request that failed did so.
+    last_failure: Option<RequestFailure>,
+}
 
-/// Whether the error of a manager leaves open if the leader has acted on the request.
-pub(super) fn is_lost_answer(error: &str) -> bool {
-    let texts = ["context deadline exceeded", "context canceled", "lost leader status", "code = Unavailable"];
-    texts.iter().any(|text| error.contains(text))
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum RequestFailure {
+    /// The host is off, or no daemon listens.
+    Unreachable,
+    DaemonDied,
+    Error(ErrorCause),
 }
 
 impl CompletedCommand {
+    /// Notes the answer to a request of its docker client.
+    pub(in crate::session) fn note_answer(&mut self, answer: &Answer) {
+        let failure = match answer {
+            Err(Failure::NoAnswer(NoAnswer::NoSocket | NoAnswer::Refused)) => Some(RequestFailure::Unreachable),
+            Err(Failure::NoAnswer(NoAnswer::Died)) => Some(RequestFailure::DaemonDied),
+            Err(Failure::Api(error)) | Ok(Response::LogPart(LogPart { ended: Some(Err(error)), .. })) => {
+                Some(RequestFailure::Error(error.cause.clone()))
+            }
+            // This client finds that out for itself.
+            Ok(Response::Info(info)) if !info.swarm.control_available && self.is("docker stack deploy") => {
+                Some(RequestFailure::Error(ErrorCause::NotAManager))
+            }
+            Ok(_) => None,
+        };
+        self.contact.has_connected |= failure != Some(RequestFailure::Unreachable);
+        self.contact.last_failure = failure.or(self.contact.last_failure.take());
+    }
+
+    pub(in crate::session) fn note_host_off(&mut self) {
+        self.contact.last_failure = Some(RequestFailure::Unreachable);
+    }
+
     /// `None` if the command succeeded, or failed for a reason of its own.
     pub(crate) fn unavailable(&self) -> Option<Unavailable> {
-        if self.never_connected() {
-            return Some(Unavailable::Host);
+        match self.contact.last_failure.as_ref().filter(|_| self.status != 0)? {
+            RequestFailure::Unreachable
+            | RequestFailure::DaemonDied
+            | RequestFailure::Error(ErrorCause::NotAManager | ErrorCause::DiskFull) => Some(Unavailable::Host),
+            RequestFailure::Error(
+                ErrorCause::NoLeader | ErrorCause::OutOfSequence | ErrorCause::Undecided | ErrorCause::Disconnected,
+            ) => Some(Unavailable::Leader),
+            RequestFailure::Error(_) => None,
         }
-        if self.status == 0 || self.program() != "docker" {
-            return None;
-        }
-        if HOST_ERRORS.iter().chain(&CONNECT_ERRORS).any(|error| self.text.contains(error)) {
-            return Some(Unavailable::Host);
-        }
-        let is_refused = REFUSALS.iter().any(|error| self.text.contains(error));
-        (is_refused || is_lost_answer(&self.text)).then_some(Unavailable::Leader)
     }
 
     /// Whether the command could not begin, because its host was off or its daemon was not running.
     pub(crate) fn never_connected(&self) -> bool {
-        let is_off = self.text.starts_with(&format!("swarmlab: {} is powered off", self.host));
-        self.status != 0 && (is_off || CONNECT_ERRORS.iter().any(|error| self.text.starts_with(error)))
+        !self.contact.has_connected && self.unavailable().is_some()
     }
 
     pub(crate) fn program(&self) -> &str {
@@ -100,7 +126,7 @@ impl Session {
         if logged.is_some_and(|entry| is_completed_load(entry) && failure.text.starts_with("load")) {
             return;
         }
-        let printed = self.terminals[terminal.0].output.last().filter(|output| output.chunk.stderr);
+        let printed = self.terminals[terminal].output.last().filter(|output| output.chunk.stderr);
         let output = (failure.diagnostic)
             .or(logged.map(|entry| entry.text.as_str()).filter(|text| !text.is_empty()))
             .or(printed.map(|output| output.chunk.text.as_str()));
@@ -135,7 +161,7 @@ impl Session {
 
     /// Whether a terminal is running a `load` that has not completed any request yet.
     pub(crate) fn runs_idle_load(&self, terminal: TerminalId) -> bool {
-        let foreground = match &self.terminals[terminal.0].process {
+        let foreground = match &self.terminals[terminal].process {
             Some(Process::Load { load, .. }) => self.world.env.requests().loads.get(load),
             _ => None,
         };
@@ -145,7 +171,7 @@ impl Session {
 
     /// Whether a busy terminal is waiting for a result, as opposed to letting time pass, sending load or following a stream.
     pub(crate) fn awaits_result(&self, terminal: TerminalId) -> bool {
-        let terminal = &self.terminals[terminal.0];
+        let terminal = &self.terminals[terminal];
         if terminal.shell.is_looping() {
             return terminal.shell.loops_until();
         }
@@ -156,7 +182,7 @@ impl Session {
 
     /// The source offset of the next command that a busy terminal has yet to start.
     pub(crate) fn next_command(&self, terminal: TerminalId) -> Option<usize> {
-        self.terminals[terminal.0].shell.next_command()
+        self.terminals[terminal].shell.next_command()
     }
 }
 
@@ -164,5 +190,5 @@ impl Session {
 fn is_completed_load(command: &CompletedCommand) -> bool {
     matches!(&command.words[..], [program, args @ ..] if program == "load" && LoadForm::of(args) != LoadForm::Start)
         && command.status <= 1
-        && !command.text.starts_with("swarmlab: ")
+        && !command.was_rejected
 }

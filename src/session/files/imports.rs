@@ -7,10 +7,9 @@
 #[cfg(feature = "native")]
 mod refresh;
 
-use super::folder::NAMED_FILES;
 use super::folder::manifest::{MANIFEST_FILE, Manifest, Outcome};
 use super::folder::pack::{Form, Member, Withheld, pack, unpack};
-use super::folder::{NAMED_PATHS, kinds, name_list, printable, split};
+use super::folder::{NAMED_FILES, NAMED_PATHS, kinds, name_list, printable, split};
 use super::{default_mode, users_file};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
@@ -260,7 +259,7 @@ impl Session {
         let files = &self.imports.files;
         !files.requires_settings()
             && files.absent().any(|(_, file)| file.stand_in.is_none())
-            && !self.terminals[id.0].next_untrusted
+            && !self.terminals[id].next_untrusted
             && !["", "exit"].contains(&line.trim())
             && is_complete(line)
     }

@@ -57,7 +57,7 @@ impl Session {
 
     /// Passes a request to the front end, provided that the user has typed its command.
     pub(in crate::session) fn request_save(&mut self, id: TerminalId, save: Save) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         if self.is_headless {
             terminal.announce(t!(folder_save_in_test));
         } else if terminal.may_access_real_files() {
@@ -70,7 +70,7 @@ impl Session {
 
     /// Runs `save PATH as LOCALFILE`. As with `cp`, a destination of `.` or `DIR/` keeps the file's name.
     pub(in crate::session) fn export_file(&mut self, id: TerminalId, path: &str, local: &str) -> Result<(), Text> {
-        let host = self.terminals[id.0].host;
+        let host = self.terminals[id].host;
         let absolute = self.path_at(id, path);
         let path = printable(path);
         if self.world.host(host).engine.paths.has_folder(&absolute) {

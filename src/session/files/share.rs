@@ -93,12 +93,12 @@ impl Session {
     pub(in crate::session) fn share(&mut self, id: TerminalId, args: &[String]) {
         let path = match args {
             [path] if !path.is_empty() && !path.starts_with('-') => self.path_at(id, path),
-            _ => return self.terminals[id.0].reject(2, t!(hosts_share_usage)),
+            _ => return self.terminals[id].reject(2, t!(hosts_share_usage)),
         };
         if let Err(error) = self.check_shareable(&path) {
-            return self.terminals[id.0].reject(1, error);
+            return self.terminals[id].reject(1, error);
         }
-        let here = self.world.host(self.terminals[id.0].host);
+        let here = self.world.host(self.terminals[id].host);
         self.shared.has_vagrant_home |= path == VAGRANT_FOLDER && here.engine.paths.has_folder(VAGRANT_HOME);
         let mut merged = HostFileSystem::default();
         merged.put_folder(&path, here.wall(self.world.now()));

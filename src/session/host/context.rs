@@ -2,7 +2,7 @@
 
 use super::firewall::Firewall;
 use super::lookup::Destination;
-use crate::i18n::{Text, t};
+use crate::i18n::Text;
 use crate::net::HostId;
 use crate::session::interpreter::host_system;
 use crate::session::{Session, Terminal, TerminalId};
@@ -23,7 +23,7 @@ impl<'a> Context<'a> {
     }
 
     pub(super) fn terminal(&mut self) -> &mut Terminal {
-        &mut self.session.terminals[self.terminal.0]
+        &mut self.session.terminals[self.terminal]
     }
 
     /// The host on which the program runs.
@@ -37,8 +37,8 @@ impl<'a> Context<'a> {
         if host.daemon != DaemonState::Off {
             return false;
         }
-        let error = t!(session_host_off, name = host.name);
-        self.terminal().reject(255, error);
+        let name = host.name.clone();
+        self.terminal().reject_for_host_off(&name);
         true
     }
 

@@ -86,7 +86,9 @@ fn entry<'a>(world: &World, host: HostId, leader: Option<HostId>, event: &'a Tra
         TraceEvent::Fault { fault, .. } if matches!(**fault, Fault::StopHost(at) | Fault::StopDaemon(at) if at == host) => {
             info("Processing signal 'terminated'".into())
         }
-        TraceEvent::NotStarted { host: at, text } if *at == host => error("swarm component could not be started", text),
+        TraceEvent::NotStarted { host: at, text, .. } if *at == host => {
+            error("swarm component could not be started", text)
+        }
         TraceEvent::SwarmStopped { host: at, error } if *at == host => {
             ("error", format!("cluster exited with error: {error}"), None)
         }

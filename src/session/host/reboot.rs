@@ -11,7 +11,7 @@ pub(crate) const REBOOT_OUTAGE: Duration = Duration::from_secs(30);
 
 impl Session {
     pub(super) fn schedule_boot(&mut self, host: HostId) {
-        let timer = self.allocate_client();
+        let timer = self.terminals.allocate_client();
         self.world.client_timer(timer, 0, REBOOT_OUTAGE);
         self.reboots.insert(host, timer);
     }

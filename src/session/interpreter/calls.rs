@@ -41,7 +41,7 @@ impl Session {
         // The client takes time to start, so no part of the response exists yet.
         self.type_lines(id, &line)?;
         self.note_upload(call);
-        self.terminals[id.0].call = Some(OpenCall {
+        self.terminals[id].call = Some(OpenCall {
             unread: ResponsePart::default(),
             is_update: versions::is_update(&line),
             is_ping: call.target.ends_with("/_ping"),
@@ -52,7 +52,7 @@ impl Session {
     /// Takes the unread part of the response to the terminal's call. The part with an exit status is the last.
     pub fn take_response(&mut self, id: TerminalId) -> ResponsePart {
         let printed = self.take_output(id);
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         let mut part = terminal.call.as_mut().map(|call| std::mem::take(&mut call.unread)).unwrap_or_default();
         let idle = terminal.is_idle();
         let Some(ended) = terminal.call.take_if(|_| idle) else { return part };
@@ -72,7 +72,7 @@ impl Session {
 
     /// Cancels the terminal's call, if it is still running, and discards its response.
     pub fn cancel_call(&mut self, id: TerminalId) {
-        if self.terminals[id.0].call.take().is_some() && !self.is_idle(id) {
+        if self.terminals[id].call.take().is_some() && !self.is_idle(id) {
             self.interrupt(id);
         }
         self.take_output(id);
@@ -80,7 +80,7 @@ impl Session {
 
     /// Moves the result of the client's latest step to the terminal's open call.
     pub(super) fn collect_response(&mut self, id: TerminalId) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         if let (Some(Process::Docker { machine, .. }), Some(call)) = (&mut terminal.process, &mut terminal.call)
             && let Some(part) = machine.response.take()
         {

@@ -8,8 +8,7 @@ use crate::session::host::lookup::Destination;
 use crate::session::host::ssh::SSH_PORT;
 use crate::session::terminal::Process;
 use crate::session::{Session, TerminalId};
-use crate::swarm::api::Request;
-use crate::swarm::api::{Failure, NoAnswer};
+use crate::swarm::api::{Failure, NoAnswer, Request};
 use crate::swarm::network::connection::ARP_TIMEOUT;
 use crate::swarm::world::DaemonState;
 use crate::swarm::world::event::{ClientId, Event};
@@ -23,8 +22,8 @@ const SSH_TIMEOUT: Duration = Duration::from_secs(30);
 impl Session {
     /// Sends a request of a terminal's docker client, or fails it if the daemon cannot be reached.
     pub(super) fn send_api_request(&mut self, id: TerminalId, client: ClientId, number: u64, call: Request) {
-        let local = self.terminals[id.0].host;
-        let address = match &self.terminals[id.0].process {
+        let local = self.terminals[id].host;
+        let address = match &self.terminals[id].process {
             Some(Process::Docker { machine, .. }) => machine.address.clone(),
             _ => None,
         };
@@ -38,7 +37,7 @@ impl Session {
                 self.call_daemon(id, client, number, host, call);
             }
             Err(error) => {
-                if let Some(Process::Docker { machine, .. }) = &mut self.terminals[id.0].process {
+                if let Some(Process::Docker { machine, .. }) = &mut self.terminals[id].process {
                     machine.dial_error = Some(address.error(error));
                 }
                 let after = match (error, &address) {

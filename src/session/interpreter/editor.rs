@@ -7,9 +7,8 @@ use super::system::HostSystem;
 use crate::docker::compose;
 use crate::i18n::{Text, t};
 use crate::net::HostId;
-use crate::session::Marker;
 use crate::session::terminal::Process;
-use crate::session::{Input, Session, TerminalId};
+use crate::session::{Input, Marker, Session, TerminalId};
 use crate::shell::{Exec, System};
 use crate::swarm::daemon::tree::parent_dir;
 use std::collections::BTreeMap;
@@ -112,7 +111,7 @@ fn file_and_line(args: &[String]) -> Option<(&str, usize)> {
 impl Session {
     /// Whether the running line may open an editor. A typed line is marked, so that its replay decides the same.
     pub(super) fn may_edit(&mut self, id: TerminalId) -> bool {
-        let terminal = &self.terminals[id.0];
+        let terminal = &self.terminals[id];
         let Some((index, text)) = self.running_input(id).filter(|_| terminal.stdout_width().is_some()) else {
             return false;
         };
@@ -129,21 +128,21 @@ impl Session {
 
     pub(super) fn start_editor(&mut self, id: TerminalId, exec: Exec) {
         let Some((file, line)) = file_and_line(&exec.argv[1..]) else {
-            return self.terminals[id.0].reject(2, t!(editor_usage, program = exec.argv[0]));
+            return self.terminals[id].reject(2, t!(editor_usage, program = exec.argv[0]));
         };
-        let (host, path) = (self.terminals[id.0].host, self.path_at(id, file));
+        let (host, path) = (self.terminals[id].host, self.path_at(id, file));
         match self.read_for_editing(id, &path) {
             Ok(content) => {
                 let request = EditRequest { host, path, content, line, variables: exec.env };
-                self.terminals[id.0].process = Some(Process::Edit(request.into()));
+                self.terminals[id].process = Some(Process::Edit(request.into()));
             }
-            Err(reason) => self.terminals[id.0].reject(1, t!(editor_cannot_open, file, reason)),
+            Err(reason) => self.terminals[id].reject(1, t!(editor_cannot_open, file, reason)),
         }
     }
 
     /// Reads a file, and fails now if it could not be saved later.
     fn read_for_editing(&mut self, id: TerminalId, path: &str) -> Result<Option<Arc<[u8]>>, Text> {
-        let host = self.terminals[id.0].host;
+        let host = self.terminals[id].host;
         let system = HostSystem { session: self, terminal: id, host, is_root: false };
         let folder = parent_dir(path);
         match system.metadata(path) {
@@ -170,7 +169,7 @@ impl Session {
 
     /// The terminals that wait for an editor.
     pub(in crate::session) fn editing_terminals(&self) -> Vec<TerminalId> {
-        self.busy.iter().copied().filter(|id| self.edited_file(*id).is_some()).collect()
+        self.terminals.busy().iter().copied().filter(|id| self.edited_file(*id).is_some()).collect()
     }
 
     /// Writes the open file as one recorded input.
@@ -208,7 +207,7 @@ impl Session {
             Err(reason) => (reason != END_OF_INPUT).then(|| reason.as_str().into()),
         };
         self.record_input(Input::LocalFile { terminal: id, content });
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         (terminal.process, terminal.status) = (None, 0);
         if let Some(reason) = failure {
             terminal.reject(1, reason);

@@ -23,10 +23,10 @@ const MAX_WORDS: usize = 2_000;
 impl Session {
     pub(super) fn start_docker(&mut self, id: TerminalId, exec: Exec) {
         let Exec { mut argv, env, stdin, text, .. } = exec;
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         let (host, count) = (terminal.host, argv.len());
         if self.world.host(host).daemon == DaemonState::Off {
-            return terminal.reject(255, t!(session_host_off, name = self.world.env.name(host)));
+            return terminal.reject_for_host_off(self.world.env.name(host));
         }
         if count > MAX_WORDS {
             terminal.status = 126;
@@ -34,8 +34,8 @@ impl Session {
                 "bash: docker: Argument list too long ({count} words; a docker command takes {MAX_WORDS} at most here)\n"
             ));
         }
-        let client = self.new_client(id);
-        self.terminals[id.0].process = Some(Process::Starting {
+        let client = self.terminals.new_client(id);
+        self.terminals[id].process = Some(Process::Starting {
             client,
             args: argv.split_off(1),
             piped: stdin.is_some(),
@@ -48,10 +48,10 @@ impl Session {
 
     /// Ends the terminal's process with this status.
     pub(in crate::session) fn end_process(&mut self, id: TerminalId, client: ClientId, status: i32) {
-        self.clients.remove(&client);
+        self.terminals.end_client(client);
         self.world.env.registry.client_ended(client);
         self.writes.client_ended(client, &self.world);
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         terminal.process = None;
         terminal.client_events.clear();
         terminal.status = status;
@@ -59,7 +59,7 @@ impl Session {
 
     pub(super) fn advance_process(&mut self, id: TerminalId) -> Progress {
         let now = self.world.now();
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         let event = terminal.client_events.pop_front();
         let Some(process) = terminal.process.as_mut() else { return Progress::Blocked };
         match process {
@@ -91,7 +91,7 @@ impl Session {
                 });
                 self.end_process(id, client, i32::from(!holds));
                 if let Some(text) = text {
-                    self.terminals[id.0].warn(text);
+                    self.terminals[id].warn(text);
                 }
                 Progress::More
             }
@@ -119,11 +119,11 @@ impl Session {
                     variables,
                     clock_offset: (self.world.host(terminal.host).clock.wall(now) - now).as_nanos(),
                 };
-                let environment = Environment { terminal_width: self.terminals[id.0].stdout_width(), ..environment };
-                let prepared = self.terminals[id.0].inputs.front_mut().and_then(|input| input.prepared.take());
+                let environment = Environment { terminal_width: self.terminals[id].stdout_width(), ..environment };
+                let prepared = self.terminals[id].inputs.front_mut().and_then(|input| input.prepared.take());
                 let (mut machine, actions) = Client::spawn(&args, prepared, environment, now.nanos());
                 machine.relaxes_stack_files = !self.world.env.rules.ignored_stack_keys_are_checked;
-                if let Some(process) = self.terminals[id.0].process.as_mut() {
+                if let Some(process) = self.terminals[id].process.as_mut() {
                     *process = Process::Docker { client, machine: Box::new(machine), stdin, args: args.into() };
                 }
                 self.apply_actions(id, client, actions);
@@ -134,9 +134,12 @@ impl Session {
                 let input = match event {
                     None => return Progress::Blocked,
                     Some(ClientEvent::Answer { number, answer, .. }) => {
-                        if let (Ok(response), Some(running)) = (&*answer, &mut terminal.running) {
-                            running.changed |= response.is_change();
-                            note_response(running, response, &self.imports.files);
+                        if let Some(running) = &mut terminal.running {
+                            running.note_answer(&answer);
+                            if let Ok(response) = &*answer {
+                                running.changed |= response.is_change();
+                                note_response(running, response, &self.imports.files);
+                            }
                         }
                         ClientInput::Answer { request: number, answer: (*answer).clone() }
                     }
@@ -167,8 +170,8 @@ impl Session {
                 // Wait for the user to type the input.
                 Action::ReadFile { path } if path == TERMINAL => {}
                 Action::ReadFile { path } => {
-                    let file = self.read_for_client(self.terminals[id.0].host, &self.path_at(id, &path));
-                    let terminal = &mut self.terminals[id.0];
+                    let file = self.read_for_client(self.terminals[id].host, &self.path_at(id, &path));
+                    let terminal = &mut self.terminals[id];
                     if let Some(Process::Docker { machine, stdin, .. }) = terminal.process.as_mut() {
                         let content = match path.as_str() {
                             "-" | "/dev/stdin" => Ok(stdin.clone()),
@@ -185,19 +188,19 @@ impl Session {
                         }
                     }
                 }
-                Action::Stdout(text) => self.terminals[id.0].print(&text),
+                Action::Stdout(text) => self.terminals[id].print(&text),
                 Action::Stderr(text) => {
-                    self.terminals[id.0].print_err(&text);
+                    self.terminals[id].print_err(&text);
                     last_stderr = text;
                 }
                 Action::Exit(status) => {
                     self.take_client_assumptions(id);
-                    let args = match self.terminals[id.0].process.as_ref() {
+                    let args = match self.terminals[id].process.as_ref() {
                         Some(Process::Docker { args, .. }) if status != 0 => Some(args.to_vec()),
                         _ => None,
                     };
                     self.end_process(id, client, status);
-                    self.terminals[id.0].failed = args.map(|args| FailedCommand { args, stderr: last_stderr }.into());
+                    self.terminals[id].failed = args.map(|args| FailedCommand { args, stderr: last_stderr }.into());
                     return;
                 }
             }
@@ -208,19 +211,19 @@ impl Session {
     pub(super) fn interrupt_process(&mut self, id: TerminalId) -> bool {
         let now = self.world.now().nanos();
         self.note_awaited(id);
-        let Some(Process::Docker { client, machine, .. }) = &mut self.terminals[id.0].process else {
+        let Some(Process::Docker { client, machine, .. }) = &mut self.terminals[id].process else {
             self.kill_process(id, 130);
             return true;
         };
         let (client, actions) = (*client, machine.handle(ClientInput::Interrupt, now));
         self.apply_actions(id, client, actions);
         // An attached client forwards the signal to its container, and `service create` stops watching and succeeds.
-        self.terminals[id.0].process.is_none() && self.terminals[id.0].status != 0
+        self.terminals[id].process.is_none() && self.terminals[id].status != 0
     }
 
     /// Keeps what a docker client that is about to be stopped still waits for. Its exit status will not tell.
     fn note_awaited(&mut self, id: TerminalId) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         if let (Some(Process::Docker { machine, .. }), Some(command)) = (&terminal.process, &mut terminal.running) {
             command.awaited = machine.awaited();
         }
@@ -228,12 +231,12 @@ impl Session {
 
     pub(super) fn kill_process(&mut self, id: TerminalId, status: i32) {
         self.note_awaited(id);
-        if let Some(Process::Load { load, .. }) = self.terminals[id.0].process
+        if let Some(Process::Load { load, .. }) = self.terminals[id].process
             && self.world.env.rules.interrupts_stop_loads
         {
             self.world.stop_load(load);
         }
-        match self.terminals[id.0].process.take() {
+        match self.terminals[id].process.take() {
             Some(
                 Process::Sleep { client }
                 | Process::Starting { client, .. }
@@ -244,7 +247,7 @@ impl Session {
                 | Process::NetworkClient { client, .. },
             ) => self.end_process(id, client, status),
             Some(Process::Put { .. } | Process::Edit(_) | Process::StopLoads { .. }) | None => {
-                self.terminals[id.0].status = status
+                self.terminals[id].status = status
             }
         }
     }

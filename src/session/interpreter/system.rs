@@ -258,7 +258,7 @@ impl System for HostSystem<'_> {
     }
 
     fn random(&mut self) -> u64 {
-        let counter = &mut self.session.terminals[self.terminal.0].rng_counter;
+        let counter = &mut self.session.terminals[self.terminal].rng_counter;
         *counter += 1;
         self.session.world.env.seed.key("shell", &(self.terminal.0 as u64)).at(*counter)
     }

@@ -12,11 +12,11 @@ impl Session {
     pub(in crate::session) fn sleep(&mut self, id: TerminalId, pid: Pid, duration: Duration) {
         if duration > self.remaining_time() {
             let message = self.wait_too_long_error();
-            self.terminals[id.0].announce(message);
-            return self.terminals[id.0].shell.finish(pid, 1);
+            self.terminals[id].announce(message);
+            return self.terminals[id].shell.finish(pid, 1);
         }
-        let client = self.new_client(id);
-        self.terminals[id.0].sleepers.push((client, pid));
+        let client = self.terminals.new_client(id);
+        self.terminals[id].sleepers.push((client, pid));
         self.world.client_timer(client, 0, duration);
     }
 
@@ -32,8 +32,8 @@ impl Session {
 
     /// Blocks the terminal for `duration`.
     pub(in crate::session) fn pass_time(&mut self, id: TerminalId, duration: Duration) {
-        let client = self.new_client(id);
-        self.terminals[id.0].process = Some(Process::Sleep { client });
+        let client = self.terminals.new_client(id);
+        self.terminals[id].process = Some(Process::Sleep { client });
         self.world.client_timer(client, 0, duration);
     }
 }

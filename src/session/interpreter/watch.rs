@@ -11,7 +11,7 @@ const DATE_WIDTH: usize = 24;
 impl Session {
     /// Repeats a command until Ctrl-C. If stdout is not a terminal, the command runs once.
     pub(super) fn watch(&mut self, id: TerminalId, mut words: &[String]) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         let mut interval = Duration::from_secs(2);
         while let [flag, rest @ ..] = words
             && flag.starts_with('-')
@@ -45,13 +45,13 @@ impl Session {
         // The pipe hides the terminal from the command, as the real `watch` does.
         let script =
             format!("while date {header}%c%n; do eval {} | cat; sleep {millis}e-3 || exit; done", quote(&command));
-        self.terminals[id.0].watch = Some(self.new_client(id));
+        self.terminals[id].watch = Some(self.terminals.new_client(id));
         self.delegate_script(id, &script, None);
     }
 
     pub(super) fn end_watch(&mut self, id: TerminalId) {
-        if let Some(client) = self.terminals[id.0].watch.take() {
-            self.clients.remove(&client);
+        if let Some(client) = self.terminals[id].watch.take() {
+            self.terminals.end_client(client);
         }
     }
 }

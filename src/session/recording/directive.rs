@@ -2,7 +2,9 @@
 //!
 //! Both are valid shell input, so they need no place in the file format. Their text is stored, and must not change.
 
+use crate::session::replay::earlier_model::EarlierModel;
 use crate::session::{Input, TerminalId};
+use std::borrow::Cow;
 use std::fmt;
 
 /// The prefix of the notes that record lesson actions.
@@ -230,33 +232,25 @@ pub(crate) enum Marker {
     Placeholder,
     /// From this line on, a server does not start if the recording lacks its settings. Earlier releases started it.
     SettingsRequired,
-    /// From this line on, links behave as they did before model 1.10, so that what was done over them succeeds again.
-    EarlierLinks,
-    /// Likewise, from this line on, disks, links, firewalls and scores behave as they did before model 1.11.
-    EarlierFaults,
-    /// Likewise, from this line on, registries, root certificates and slowed disks behave as they did before model 1.12.
-    EarlierPulls,
-    /// Likewise, from this line on, a status below 500 is a success, as it was before model 1.13.
-    EarlierStatuses,
+    /// From this line on, the lab behaves in part as an earlier model did, so that what was done in it succeeds again.
+    Earlier(EarlierModel),
     /// The first new line after those, from which everything behaves as it does today.
-    CurrentLinks,
+    CurrentModel,
 }
 
 impl Marker {
     const PREFIX: &str = "# swarmlab: ";
 
-    fn name(self) -> &'static str {
-        match self {
+    /// Recordings store these texts.
+    fn name(self) -> Cow<'static, str> {
+        Cow::Borrowed(match self {
             Self::Editor => "editor",
             Self::PlainNote => "plain note",
             Self::Placeholder => "placeholder for unread data",
             Self::SettingsRequired => "settings required",
-            Self::EarlierLinks => "links of model 1.9",
-            Self::EarlierFaults => "faults of model 1.10",
-            Self::EarlierPulls => "faults of model 1.11",
-            Self::EarlierStatuses => "statuses of model 1.12",
-            Self::CurrentLinks => "links of model 1.10",
-        }
+            Self::Earlier(model) => return model.name(),
+            Self::CurrentModel => "links of model 1.10",
+        })
     }
 
     pub(crate) fn append_to(self, text: &str) -> String {
@@ -264,7 +258,7 @@ impl Marker {
     }
 
     pub(crate) fn is_in(self, text: &str) -> bool {
-        text.lines().any(|line| line.trim().strip_prefix(Self::PREFIX) == Some(self.name()))
+        text.lines().filter_map(|line| line.trim().strip_prefix(Self::PREFIX)).any(|name| name == self.name())
     }
 
     /// A recorded line as it was typed.

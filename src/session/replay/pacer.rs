@@ -4,13 +4,12 @@
 //! shift by the same delay. Ids and tokens stay valid because they derive from the seed and from names, not from timing.
 
 use super::ReplayError;
+use super::earlier_model::EarlierModel;
 use super::versions::Versions;
 use crate::engine::{Duration, Time};
-use crate::session::recording::directive::{Directive, Handover, Marker};
 use crate::session::{Entry, Input, Recording, Session, Stop};
 use crate::swarm::rules::{Model, Rules};
 use crate::swarm::world::World;
-use std::sync::Arc;
 
 /// Maximum time that an input waits for the previous command to finish.
 pub(super) const MAX_WAIT: Duration = Duration::from_minutes(2);
@@ -114,59 +113,9 @@ pub(super) fn replay(recording: &Recording) -> Result<Session, ReplayError> {
     if !needs_earlier_faults && !needs_earlier_pulls {
         return replayed;
     }
-    let marker = if needs_earlier_faults { Marker::EarlierFaults } else { Marker::EarlierPulls };
+    let kept = if needs_earlier_faults { EarlierModel::Faults } else { EarlierModel::Without(Model::V1_12) };
     let needs_earlier_links = !rules.links_follow_tcp && world.is_none_or(|world| world.env.net.depends_on_model());
-    replay_inputs(&marked(recording, needs_earlier_links.then_some(Marker::EarlierLinks), marker))
-}
-
-/// A copy in which `marker` holds until the user types again. `links` precedes it on the first line.
-pub(super) fn marked(recording: &Recording, links: Option<Marker>, marker: Marker) -> Recording {
-    let mut marked = recording.clone();
-    let mut is_first = true;
-    for entry in Arc::make_mut(&mut marked.inputs) {
-        if let Input::Typed { text, .. } = &mut entry.input
-            && Directive::parse(text).is_none()
-            && Handover::parse(text).is_none()
-        {
-            if is_first && let Some(links) = links {
-                *text = links.append_to(text);
-            }
-            // In a lab that a later model has continued, its own marker must not select today's rules.
-            if is_first || Marker::CurrentLinks.is_in(text) {
-                *text = marker.append_to(text);
-            }
-            is_first = false;
-        }
-    }
-    marked
-}
-
-impl Session {
-    /// Starts or ends [`Marker::EarlierFaults`] and the markers of later models, unless an attempt has fixed the rules.
-    /// The line's other markers must have been applied.
-    pub(in crate::session) fn select_faults(&mut self, text: &str) {
-        let rules = self.world.env.rules;
-        if Marker::EarlierFaults.is_in(text) {
-            if self.replays_earlier_faults || self.replays_earlier_links || rules == Rules::CURRENT {
-                self.replays_earlier_faults = true;
-                self.replays_earlier_links = true;
-                self.world.set_rules(Rules { links_follow_tcp: rules.links_follow_tcp, ..Rules::of(Model::V1_10) });
-            }
-        } else if self.replays_earlier_faults && !self.replays_earlier_links {
-            self.replays_earlier_faults = false;
-            if Marker::CurrentLinks.is_in(text) {
-                self.world.set_rules(Rules::CURRENT);
-            }
-        }
-        for (marker, model) in [(Marker::EarlierPulls, Model::V1_12), (Marker::EarlierStatuses, Model::V1_13)] {
-            let rules = self.world.env.rules;
-            if marker.is_in(text) && (self.replays_earlier_links || rules == Rules::CURRENT) {
-                self.replays_earlier_faults = true;
-                self.replays_earlier_links = true;
-                self.world.set_rules(rules.without(model));
-            }
-        }
-    }
+    replay_inputs(&kept.mark(recording, needs_earlier_links))
 }
 
 fn replay_inputs(recording: &Recording) -> Result<Session, ReplayError> {

@@ -22,8 +22,7 @@ impl Session {
     pub(crate) fn unattended_copy(&self, with_traffic: bool) -> Self {
         let mut copy = self.scratch_copy();
         // The rest of a script must not run, least of all another `why`.
-        copy.busy.clear();
-        copy.clients.clear();
+        copy.terminals.abandon_commands();
         copy.saves.clear();
         copy.world.env.requests.loads.values_mut().for_each(|load| load.is_suspended = !with_traffic);
         copy

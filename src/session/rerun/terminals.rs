@@ -15,8 +15,8 @@ impl TerminalMap {
     pub(super) fn replace(&mut self, variant: &mut Session, original: TerminalId, prompt: &Terminal) {
         let id = variant.open(prompt.host, prompt.width);
         if variant.has_hosts_of(prompt) {
-            variant.terminals[id.0] = prompt.clone();
-            variant.terminals[id.0].id = id;
+            variant.terminals[id] = prompt.clone();
+            variant.terminals[id].id = id;
         }
         self.0[original.0] = id;
     }

@@ -89,7 +89,7 @@ impl Session {
     /// Whether the command that a terminal is starting is left out.
     pub(in crate::session) fn omits_command(&self, id: TerminalId) -> bool {
         let Some(undisturbed) = &self.undisturbed else { return false };
-        let disruption = self.terminals[id.0].running.as_deref().and_then(Disruption::of_command);
+        let disruption = self.terminals[id].running.as_deref().and_then(Disruption::of_command);
         disruption.is_some_and(|it| undisturbed.omits(it, self.world.now()))
     }
 
@@ -97,9 +97,9 @@ impl Session {
     pub(in crate::session) fn repeat_wait(&mut self, id: TerminalId) -> bool {
         let Some(end) = self.take_wait_end(id) else { return false };
         let remaining = (end.at - self.world.now()).max(Duration::ZERO);
-        let client = self.new_client(id);
+        let client = self.terminals.new_client(id);
         self.world.client_timer(client, 0, remaining);
-        self.terminals[id.0].process = Some(if end.has_held {
+        self.terminals[id].process = Some(if end.has_held {
             Process::Sleep { client }
         } else {
             let never = Condition::parse("false").expect("a literal is a condition");
@@ -110,6 +110,6 @@ impl Session {
 
     fn take_wait_end(&mut self, id: TerminalId) -> Option<WaitEnd> {
         let waits = &mut self.undisturbed.as_mut()?.waits;
-        waits.get_mut(&self.terminals[id.0].running.as_ref()?.words)?.pop_front()
+        waits.get_mut(&self.terminals[id].running.as_ref()?.words)?.pop_front()
     }
 }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 /// A piece of terminal output.
 #[derive(Clone, Debug)]
 pub(crate) struct Output {
-    /// The English rendering.
+    /// The English rendering, until a timeline has recorded it in the user's language.
     pub chunk: Chunk,
     /// The message it was rendered from, if the lab wrote it.
     pub message: Option<Arc<Text>>,
@@ -34,7 +34,7 @@ impl Session {
             _ => None,
         });
         // Lines that were typed ahead come after the running one.
-        scripts.nth(self.terminals[id.0].inputs.len().saturating_sub(1))
+        scripts.nth(self.terminals[id].inputs.len().saturating_sub(1))
     }
 
     /// Sets the language of displayed output. Pipes, files, checks and recordings are not affected.
@@ -50,7 +50,7 @@ impl Session {
 
     /// Moves the model assumptions of the terminal's docker client, and the ports that its stack exposes, to the world.
     pub(in crate::session) fn take_client_assumptions(&mut self, id: TerminalId) {
-        if let Some(Process::Docker { machine, .. }) = self.terminals[id.0].process.as_mut() {
+        if let Some(Process::Docker { machine, .. }) = self.terminals[id].process.as_mut() {
             machine.assumptions.drain(..).for_each(|message| self.world.env.assume(message));
             for exposed in machine.exposed.drain(..) {
                 self.world.env.catalogue.set_stack_ports(&exposed.service, &exposed.image, exposed.ports);
@@ -61,13 +61,13 @@ impl Session {
     /// Takes a terminal's output for display, with a notice for each new assumption and each private file that was read.
     pub(crate) fn take_with_notices(&mut self, id: TerminalId) -> Vec<Output> {
         let mut outputs = self.take_messages(id);
-        let terminal = &self.terminals[id.0];
+        let terminal = &self.terminals[id];
         // Progress bars redraw the last lines, and would overwrite a notice.
         if terminal.docker_client().is_some() && !terminal.follows() && terminal.asks().is_none() {
             return outputs;
         }
         let assumptions = &self.world.env.assumptions;
-        let announced = std::mem::replace(&mut self.announced[id.0], assumptions.len());
+        let announced = self.terminals.announce(id, assumptions.len());
         let notes = self.world.env.notes_from(announced).into_iter();
         let mut messages: Vec<Text> = notes.map(|message| t!(assume_notice, message)).collect();
         messages.extend(self.take_import_notices());
@@ -83,6 +83,6 @@ impl Session {
 
     /// Takes a terminal's output with its messages.
     pub(crate) fn take_messages(&mut self, id: TerminalId) -> Vec<Output> {
-        std::mem::take(&mut self.terminals[id.0].output)
+        std::mem::take(&mut self.terminals[id].output)
     }
 }

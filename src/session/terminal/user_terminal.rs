@@ -90,7 +90,7 @@ impl Session {
         if let Some(source) = self.terminals.get(source.0)
             && self.is_idle(id)
         {
-            self.terminals[id.0] = source.successor(id, self.terminal(id).width);
+            self.terminals[id] = source.successor(id, self.terminal(id).width);
         }
     }
 }

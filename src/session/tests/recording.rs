@@ -28,7 +28,7 @@ fn assert_same_state(a: &Session, b: &Session) {
     assert_eq!(a.inputs(), b.inputs());
     assert_eq!(a.marks(), b.marks());
     assert_eq!(a.recording().to_text(), b.recording().to_text());
-    for (a, b) in a.terminals.iter().zip(&b.terminals) {
+    for (a, b) in a.terminals.iter().zip(b.terminals()) {
         assert_eq!((a.host, a.status, &a.variables, a.is_idle()), (b.host, b.status, &b.variables, b.is_idle()));
     }
     for (a, b) in a.world.hosts().iter().zip(b.world.hosts()) {

@@ -40,7 +40,7 @@ impl Timeline {
         shell.id = session.open(shell.host, shell.width);
         shell.output.clear();
         let terminal = shell.id;
-        session.terminals[terminal.0] = shell;
+        session.terminals[terminal] = shell;
         (session, terminal)
     }
 

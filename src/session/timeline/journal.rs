@@ -7,8 +7,7 @@ use crate::net::HostId;
 use crate::session::shell::verb::overview;
 use crate::session::terminal::notice;
 use crate::session::terminal::output::Output;
-use crate::session::{Chunk, Input, Prompt, Session, TerminalId};
-use crate::session::{Handover, Marker};
+use crate::session::{Chunk, Handover, Input, Marker, Prompt, Session, TerminalId};
 use std::sync::Arc;
 
 /// An item of the transcript.
@@ -86,6 +85,11 @@ impl Timeline {
 
     /// Takes what a terminal of the present has printed since the last call.
     pub fn take_output(&mut self, id: TerminalId) -> Vec<Chunk> {
+        self.take_messages(id).into_iter().map(|output| output.chunk).collect()
+    }
+
+    /// Like [`Self::take_output`], with the message from which each chunk was rendered.
+    pub(crate) fn take_messages(&mut self, id: TerminalId) -> Vec<Output> {
         let mut outputs = self.head.take_with_notices(id);
         let errors = outputs.iter().filter(|output| output.chunk.stderr).flat_map(|output| output.chunk.text.lines());
         let hint = errors
@@ -110,8 +114,8 @@ impl Timeline {
     }
 
     /// Renders output for display and adds it to the journal.
-    fn record_output(&mut self, terminal: TerminalId, outputs: Vec<Output>, position: u64) -> Vec<Chunk> {
-        let mut chunks = Vec::new();
+    fn record_output(&mut self, terminal: TerminalId, outputs: Vec<Output>, position: u64) -> Vec<Output> {
+        let mut rendered = Vec::new();
         for mut output in outputs.into_iter().filter(|output| !output.chunk.text.is_empty()) {
             // Reordered here and not in the session, whose output must be the same when it is replayed without the lesson.
             if self.in_lesson && output.message.as_deref().is_some_and(|message| *message == overview(false)) {
@@ -119,10 +123,10 @@ impl Timeline {
                 (output.chunk.text, output.message) = (help.to_string(), Some(help.into()));
             }
             let (message, chunk) = (output.message.clone(), output.render(self.locale));
-            self.record(position, terminal, JournalItem::Printed(chunk.clone()), message);
-            chunks.push(chunk);
+            self.record(position, terminal, JournalItem::Printed(chunk.clone()), message.clone());
+            rendered.push(Output { chunk, message });
         }
-        chunks
+        rendered
     }
 
     /// A terminal's output up to the viewed time.
@@ -136,9 +140,15 @@ impl Timeline {
 
     /// The input and output of all terminals up to the viewed time.
     pub fn journal(&self) -> impl Iterator<Item = (TerminalId, &JournalItem)> {
+        self.journal_with_messages().map(|(terminal, item, _)| (terminal, item))
+    }
+
+    /// Like [`Self::journal`], with the message from which an item was rendered.
+    pub(crate) fn journal_with_messages(&self) -> impl Iterator<Item = (TerminalId, &JournalItem, Option<&Text>)> {
         let position = self.session().position();
         let past = self.journal.iter().take_while(move |entry| entry.position <= position);
-        past.filter(|entry| !self.head.is_setup(entry.position)).map(|entry| (entry.terminal, &entry.item))
+        past.filter(|entry| !self.head.is_setup(entry.position))
+            .map(|entry| (entry.terminal, &entry.item, entry.message.as_deref()))
     }
 
     pub(super) fn record_input(&mut self, terminal: TerminalId, prompt: Prompt, text: &str) {
@@ -186,7 +196,7 @@ impl Timeline {
             .iter()
             .map(|terminal| TerminalState { host: terminal.host, echoes: echoes(session, terminal.id) })
             .collect();
-        for terminal in &mut session.terminals {
+        for terminal in session.terminals.iter_mut() {
             self.record_output(terminal.id, std::mem::take(&mut terminal.output), position);
         }
     }

@@ -7,17 +7,13 @@ use crate::engine::Fingerprint;
 use crate::net::HostId;
 use crate::session::command_log::changes::Changes;
 use crate::session::{Session, TerminalId};
-use crate::swarm::api::{Answer, Failure, NoAnswer, Request, Response};
+use crate::swarm::api::{Answer, ErrorCause, Failure, NoAnswer, Request, Response};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::world::World;
-use crate::swarm::world::event::ClientId;
-use crate::swarm::world::event::RequestId;
+use crate::swarm::world::event::{ClientId, RequestId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-
-/// The errors after which a proposal may still commit.
-const INDEFINITE_ERRORS: [&str; 2] = ["context deadline exceeded", "lost leader status"];
 
 /// The inputs that have written something, or may yet do so.
 #[derive(Clone, Debug, Default)]
@@ -108,7 +104,7 @@ impl Session {
 
     /// Notes that the line which a terminal is running has written something.
     pub(in crate::session) fn note_write(&mut self, id: TerminalId) {
-        if let Some(input) = self.terminals[id.0].inputs.front() {
+        if let Some(input) = self.terminals[id].inputs.front() {
             self.writes.note(input.index);
             if let Some(changes) = &mut self.writes.changes {
                 changes.add_local(input.index);
@@ -118,8 +114,8 @@ impl Session {
 
     /// Notes that a request has succeeded, so that nobody need ask what became of its write.
     pub(in crate::session) fn confirm_write(&mut self, request: RequestId) {
-        let Some(terminal) = self.clients.get(&request.client) else { return };
-        if let Some(command) = &mut self.terminals[terminal.0].running {
+        let Some(terminal) = self.terminals.owner_of(request.client) else { return };
+        if let Some(command) = &mut self.terminals[terminal].running {
             command.unconfirmed_write.take_if(|write| *write == request);
         }
     }
@@ -133,10 +129,10 @@ impl Session {
         host: HostId,
         call: Request,
     ) {
-        let input = self.terminals[id.0].inputs.front().map_or(0, |input| input.index);
+        let input = self.terminals[id].inputs.front().map_or(0, |input| input.index);
         self.writes.request_digest.fold_hash(&call);
         if call.is_mutating() {
-            if let Some(command) = &mut self.terminals[id.0].running {
+            if let Some(command) = &mut self.terminals[id].running {
                 command.unconfirmed_write = Some(RequestId { client, number });
             }
             self.writes.unanswered.insert((client, number), input);
@@ -165,7 +161,7 @@ fn may_have_written(answer: &Answer) -> bool {
         Ok(Response::ImagePulled { newer, .. }) => *newer,
         Ok(Response::Executed(result)) => result.status == 0,
         Ok(_) => true,
-        Err(Failure::Api(error)) => INDEFINITE_ERRORS.iter().any(|text| error.message.contains(text)),
+        Err(Failure::Api(error)) => error.cause == ErrorCause::Undecided,
         Err(Failure::NoAnswer(reason)) => *reason == NoAnswer::Died,
     }
 }

@@ -50,7 +50,7 @@ impl Session {
             let is_reserved = spec.task.reserved.nano_cpus > 0;
             lines.push(if is_reserved { t!(autoscale_of_reservation, cpus) } else { t!(autoscale_unreserved, cpus) });
         }
-        let client = self.allocate_client();
+        let client = self.terminals.allocate_client();
         self.world.start_autoscaler(client, autoscaler, manager);
         Ok(Text::join(lines, "\n"))
     }

@@ -59,13 +59,13 @@ impl Session {
             return Err(t!(background_limit, limit = MAX_JOBS));
         }
         let load = self.start_load(id, load)?;
-        let mut command = self.terminals[id.0].running.as_deref().cloned().unwrap_or_default();
+        let mut command = self.terminals[id].running.as_deref().cloned().unwrap_or_default();
         command.words = command.words.join(" ").trim_end_matches('&').split_whitespace().map(str::to_owned).collect();
         command.changed = true;
         self.note_write(id);
         let number = self.jobs.last().map_or(1, |job| job.number + 1);
         self.jobs.push(Job { number, load, command: command.into(), is_stopping: false });
-        self.terminals[id.0].print_message(t!(background_started, number = number.to_string()).line());
+        self.terminals[id].print_message(t!(background_started, number = number.to_string()).line());
         Ok(())
     }
 
@@ -128,7 +128,7 @@ impl Session {
             job.is_stopping = true;
             self.world.stop_load(job.load);
         }
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         terminal.running.iter_mut().for_each(|running| running.changed = true);
         terminal.process = Some(Process::StopLoads { loads });
         self.note_write(id);
@@ -150,7 +150,7 @@ impl Session {
         };
         let summary = Text::join([heading, summary], "\n");
         let mut is_printed = false;
-        for terminal in &mut self.terminals {
+        for terminal in self.terminals.iter_mut() {
             let Some(Process::StopLoads { loads }) = &mut terminal.process else { continue };
             let Some(index) = loads.iter().position(|other| *other == load) else { continue };
             loads.remove(index);
@@ -163,7 +163,7 @@ impl Session {
         entry.status = status;
         entry.print(&summary.to_string(), true);
         if !is_printed {
-            self.terminals[entry.terminal.0].summaries.push(summary);
+            self.terminals[entry.terminal].summaries.push(summary);
             self.print_summaries(entry.terminal);
         }
         self.append(entry);
@@ -172,7 +172,7 @@ impl Session {
 
     /// Prints the summaries of a terminal's finished jobs, unless a docker command could draw over them.
     pub(in crate::session) fn print_summaries(&mut self, id: TerminalId) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         if terminal.width.is_none() || terminal.docker_client().is_none() {
             for summary in std::mem::take(&mut terminal.summaries) {
                 terminal.display(Stream::Out, summary.to_string(), Some(summary.into()));

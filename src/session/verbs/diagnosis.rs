@@ -2,7 +2,7 @@
 
 use crate::docker;
 use crate::engine::{Seed, Time, work};
-use crate::i18n::{Locale, Text, t};
+use crate::i18n::{Locale, Text, id, t};
 use crate::net::HostId;
 use crate::observe::WorldView;
 use crate::observe::assessment::{Assessment, Verdict};
@@ -118,7 +118,7 @@ impl Session {
     /// The sentence with which `why last` explains the last failed command, unless it only repeats the error.
     pub(crate) fn cause_of_last_error(&self) -> Option<Text> {
         let answer = self.diagnose("last").ok()?;
-        if answer.facts().first()?.parts.iter().any(|fact| fact.kind == "cause_command_failed") {
+        if answer.facts().first()?.parts.iter().any(|fact| fact.is(id::cause_command_failed)) {
             return None;
         }
         answer.headline()
@@ -165,7 +165,7 @@ impl Session {
 
     /// The answer for a terminal, as unrendered text.
     pub(crate) fn why_text(&self, id: TerminalId, arguments: &str) -> Result<Text, Text> {
-        let terminal = &self.terminals[id.0];
+        let terminal = &self.terminals[id];
         let answer = self.answer_why(terminal.host, arguments).map_err(|error| error.0)?;
         let width = terminal.stdout_width();
         Ok(Text::deferred(move |locale: Locale| answer.render_for(locale, width)))

@@ -61,7 +61,7 @@ impl Session {
             return Ok(None);
         }
         let (leader, _) = self.world.swarm_leader().ok_or_else(|| t!(verb_no_leader))?;
-        self.terminals[id.0].announce(t!(verb_leader_is, host = self.world.env.name(leader)));
+        self.terminals[id].announce(t!(verb_leader_is, host = self.world.env.name(leader)));
         Ok(Some(leader))
     }
 }

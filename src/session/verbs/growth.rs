@@ -19,7 +19,7 @@ struct Invitation {
 impl Session {
     pub(super) fn add_hosts(&mut self, id: TerminalId, hosts: &NewHosts, text: &str) -> Result<(), Text> {
         let mut template = hosts.template.clone();
-        let invitation = template.role.and_then(|role| self.invitation(self.terminals[id.0].host, role));
+        let invitation = template.role.and_then(|role| self.invitation(self.terminals[id].host, role));
         let lacks_swarm = template.role.is_some() && invitation.is_none();
         if lacks_swarm {
             if hosts.needs_swarm {
@@ -37,7 +37,7 @@ impl Session {
             self.log_completion(id);
             self.delegate_script(id, &format!("set -e\n{script}"), None);
         } else if lacks_swarm {
-            self.terminals[id.0].announce(t!(growth_stays_standalone));
+            self.terminals[id].announce(t!(growth_stays_standalone));
         }
         Ok(())
     }
@@ -61,7 +61,7 @@ impl Session {
             return Err(t!(growth_name_taken, name = taken.name));
         }
         self.world.inject(Fault::AddHosts(specs.into()), text)?;
-        let (event, here) = (self.world.env.kernel.current(), self.terminals[id.0].host);
+        let (event, here) = (self.world.env.kernel.current(), self.terminals[id].host);
         self.world.env.remark_command(event, here, text.into());
         let added = self.host_ids().split_off(first);
         self.give_common_files(&added);

@@ -49,7 +49,7 @@ impl Session {
     fn inject_links(&mut self, id: TerminalId, mut faults: Vec<Fault>, text: &str) {
         faults.retain(|fault| !self.omits_fault(id, fault));
         if !faults.is_empty() {
-            self.world.inject_links(faults, self.terminals[id.0].host, text);
+            self.world.inject_links(faults, self.terminals[id].host, text);
             self.note_write(id);
         }
     }
@@ -95,9 +95,9 @@ impl Session {
         let net = &self.world.env.net;
         let is_split = groups.iter().any(|group| group.iter().any(|host| net.is_cut(group[0], *host)));
         if is_split {
-            self.terminals[id.0].announce(t!(verb_cuts_remain));
+            self.terminals[id].announce(t!(verb_cuts_remain));
         } else if groups.concat().len() < net.len() {
-            self.terminals[id.0].announce(t!(verb_hosts_unlisted));
+            self.terminals[id].announce(t!(verb_hosts_unlisted));
         }
     }
 
@@ -138,7 +138,7 @@ impl Session {
         }
         for (index, repair) in repairs.iter().enumerate() {
             if index > 0 {
-                self.terminals[id.0].status = 0;
+                self.terminals[id].status = 0;
                 self.log_completion(id);
             }
             self.log_start(id, repair.split(' ').map(str::to_owned).collect());

@@ -62,12 +62,12 @@ impl Session {
         if times > MAX_OPEN_REQUESTS {
             return Err(t!(open_limit, limit = MAX_OPEN_REQUESTS));
         }
-        let client = self.new_client(id);
+        let client = self.terminals.new_client(id);
         let for_host = HttpRequest::for_host(header.unwrap_or(&url.host), url.port, Some(false));
         let http_request = Arc::new(HttpRequest { path: url.path.clone(), agent: USER_AGENT, ..for_host });
         self.log_request(id, to);
         self.open_page(client, to, &http_request);
-        self.terminals[id.0].process = Some(Process::Browser { client, to, http_request, times, failed: false });
+        self.terminals[id].process = Some(Process::Browser { client, to, http_request, times, failed: false });
         Ok(())
     }
 
@@ -111,7 +111,7 @@ impl Session {
             Arrivals::new(options.ramp.unwrap_or((rate.count, rate.count)), rate.per, length, rng)
         });
         let (every, count) = pacing(*rate, *length, arrivals.as_ref(), options)?;
-        let client = if options.background { self.allocate_client() } else { self.new_client(id) };
+        let client = if options.background { self.terminals.allocate_client() } else { self.terminals.new_client(id) };
         let parameters = LoadParameters {
             from: source.map_or(RequestSource::Outside, RequestSource::Container),
             to: (targets[0], port),
@@ -155,12 +155,12 @@ impl Session {
         if !NETWORK_CLIENTS.contains(&words[0].as_str()) && words[0] != crate::shell::socket::CONNECT {
             return false;
         }
-        let host = self.terminals[id.0].host;
+        let host = self.terminals[id].host;
         if self.world.host(host).daemon == DaemonState::Off {
-            self.terminals[id.0].reject(255, t!(session_host_off, name = self.world.env.name(host)));
+            self.terminals[id].reject_for_host_off(self.world.env.name(host));
             return true;
         }
-        let (client, started) = (self.new_client(id), self.world.now());
+        let (client, started) = (self.terminals.new_client(id), self.world.now());
         let process = Process::NetworkClient {
             client,
             words: words.to_vec(),
@@ -168,7 +168,7 @@ impl Session {
             started,
             journal: Vec::new(),
         };
-        self.terminals[id.0].process = Some(process);
+        self.terminals[id].process = Some(process);
         self.resume_network_client(id);
         true
     }
@@ -178,7 +178,7 @@ impl Session {
         if let ClientEvent::RequestEnded { outcome, took, request, .. } = &event {
             self.log_response(id, *request, outcome, *took);
         }
-        let Some(process) = self.terminals[id.0].process.as_mut() else { return };
+        let Some(process) = self.terminals[id].process.as_mut() else { return };
         match (process, event) {
             (
                 Process::Browser { client, to, http_request, times, failed },
@@ -188,7 +188,7 @@ impl Session {
                 *failed |= outcome.word() != "ok";
                 let (client, to, http_request, times, failed) = (*client, *to, http_request.clone(), *times, *failed);
                 let line = self.response_line(request, &outcome, took);
-                self.terminals[id.0].print_message(line.line());
+                self.terminals[id].print_message(line.line());
                 if times == 0 {
                     return self.end_process(id, client, i32::from(failed));
                 }
@@ -198,9 +198,9 @@ impl Session {
                 let (client, load) = (*client, *load);
                 let is_cut_short = self.world.env.requests().loads.get(&load).is_some_and(|load| load.is_cut_short);
                 let Some((summary, status)) = self.end_load(load) else { return };
-                self.terminals[id.0].print_message(summary);
+                self.terminals[id].print_message(summary);
                 if is_cut_short {
-                    self.terminals[id.0].warn(t!(load_in_flight_limit, limit = MAX_REQUESTS_IN_FLIGHT));
+                    self.terminals[id].warn(t!(load_in_flight_limit, limit = MAX_REQUESTS_IN_FLIGHT));
                 }
                 self.end_process(id, client, status);
             }
@@ -216,7 +216,7 @@ impl Session {
 
     /// Runs a client program until it waits or exits.
     fn resume_network_client(&mut self, id: TerminalId) {
-        let terminal = &mut self.terminals[id.0];
+        let terminal = &mut self.terminals[id];
         let host = terminal.host;
         let Some(Process::NetworkClient { client, words, input, started, journal }) = terminal.process.as_mut() else {
             return;
@@ -260,13 +260,13 @@ impl Session {
                 self.world.client_timer(client, 0, started + output.took - now);
             }
             None => {
-                self.terminals[id.0].print(&output.out);
-                self.terminals[id.0].print_err(&output.err);
+                self.terminals[id].print(&output.out);
+                self.terminals[id].print_err(&output.err);
                 let mut status = output.status;
                 for (path, text) in &output.saved {
                     let absolute_path = self.path_at(id, path);
                     if let Err(error) = self.write_file(id, host, &absolute_path, false, text) {
-                        self.terminals[id.0].print_err(&error);
+                        self.terminals[id].print_err(&error);
                         status = 23;
                     }
                 }

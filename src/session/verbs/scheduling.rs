@@ -203,7 +203,7 @@ impl Session {
                 chosen.description()
             }
         };
-        let (event, host) = (self.world.env.kernel.current(), self.terminals[id.0].host);
+        let (event, host) = (self.world.env.kernel.current(), self.terminals[id].host);
         self.world.env.remark_command(event, host, line.into());
         self.note_write(id);
         description

@@ -105,7 +105,7 @@ impl Shell {
             file @ Descriptor::File { .. } => self.unwritten.push((index, file, text.to_owned())),
             // A port check sends at most an empty line.
             Descriptor::Socket if !text.trim().is_empty() => {
-                self.effects.push_back(Effect::Notice(t!(shell_socket_data)));
+                self.effects.push_back(Effect::Unmodelled(t!(shell_socket_data)));
             }
             Descriptor::Writer(pipe) => {
                 if self.buffered() + text.len() > BUFFER_BYTES {
@@ -393,7 +393,7 @@ impl Machine<'_> {
                     if *other == machine && **same == *path && !(append && *both))
                 };
                 if self.descriptors().any(conflicts) {
-                    self.effects.push_back(Effect::Notice(t!(shell_shared_file, path = target)));
+                    self.effects.push_back(Effect::Unmodelled(t!(shell_shared_file, path = target)));
                 }
                 return Ok(Descriptor::File { machine, path: path.into(), name: target.into(), append });
             }

@@ -91,7 +91,7 @@ impl Machine<'_> {
         if self.process().descriptors[0] == Descriptor::Socket
             && ![":", "echo", "exec", "printf", "true"].contains(&name)
         {
-            return self.refuse(2, t!(shell_socket_data));
+            return self.refuse_unmodelled(2, t!(shell_socket_data));
         }
         if self.grammar.is_basic && name == CONNECT {
             return self.print(Stream::Out, "not modelled");
@@ -296,7 +296,7 @@ impl Machine<'_> {
             return outcome;
         }
         let Context { out, err, status, consumed, streaming, ignored, note, .. } = context;
-        self.effects.extend(note.map(Effect::Notice));
+        self.effects.extend(note);
         if let Some(feature) = ignored {
             self.not_modelled(&feature);
         }

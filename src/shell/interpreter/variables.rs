@@ -167,7 +167,7 @@ impl Machine<'_> {
             return fail(1, format!("`{name}': not a valid identifier"));
         }
         if self.interactive && self.process().descriptors[0] == Descriptor::Keyboard {
-            self.refuse(1, t!(shell_no_keyboard));
+            self.refuse_unmodelled(1, t!(shell_no_keyboard));
             return Ok(());
         }
         let delimiter = options.value('d').map_or('\n', |text| text.chars().next().unwrap_or('\0'));

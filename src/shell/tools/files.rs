@@ -3,6 +3,7 @@
 use super::owners::name_or_id;
 use super::{BYTES, Context, Outcome, check_parent, fail, is_device, not_modelled, read_file};
 use crate::i18n::t;
+use crate::shell::system::Effect;
 use crate::shell::text::{decode, file_name};
 use crate::shell::{Account, Flavor, Metadata, NOT_FOUND, absolute};
 
@@ -251,10 +252,11 @@ pub(super) fn ln(context: &mut Context<'_>, args: &[&str]) -> Outcome {
             _ if !symbolic && !exists => Err(NOT_FOUND.into()),
             _ if !symbolic && context.is_dir(&from) => Err("Operation not permitted".into()),
             _ if !exists => {
-                context.note = Some(t!(tools_link_dangling, name = to, target));
+                context.note = Some(Effect::Unmodelled(t!(tools_link_dangling, name = to, target)));
                 Ok(())
             }
-            _ => copy_tree(context, &from, &to, true).map(|()| context.note = Some(t!(tools_link_copied))),
+            _ => copy_tree(context, &from, &to, true)
+                .map(|()| context.note = Some(Effect::Unmodelled(t!(tools_link_copied)))),
         };
         if let Err(why) = result {
             let gnu = format!("failed to create {action} link '{name}': {why}");

@@ -8,6 +8,7 @@ mod value;
 use super::{Context, Failure, Outcome, Take, fail, not_modelled, whole_lines};
 use crate::i18n::t;
 use crate::shell::lossy;
+use crate::shell::system::Effect;
 use jaq_core::compile::Undefined;
 use jaq_core::data::JustLut;
 use jaq_core::load::parse::Def;
@@ -35,7 +36,7 @@ pub(super) fn jq(context: &mut Context<'_>, args: &[&str]) -> Outcome {
     let outcome = stacker::grow(stack, || run(context, args));
     context.spend(budget::spent() * STEP_WORK)?;
     if budget::is_exhausted() {
-        context.note = Some(t!(tools_jq_limit, steps = budget::STEPS, depth = budget::CALL_DEPTH));
+        context.note = Some(Effect::Notice(t!(tools_jq_limit, steps = budget::STEPS, depth = budget::CALL_DEPTH)));
         context.status = 5;
         return Ok(());
     }
@@ -64,7 +65,7 @@ fn run(context: &mut Context<'_>, args: &[&str]) -> Outcome {
     let options = context.options(&rest, OPTIONS)?;
     let (source, files) = options.operands.split_first().map_or((".", &[][..]), |(first, files)| (*first, files));
     if source.len() > MAX_FILTER_BYTES {
-        context.note = Some(t!(shell_tool_limit, name = "jq FILTER", limit = MAX_FILTER_BYTES));
+        context.note = Some(Effect::Notice(t!(shell_tool_limit, name = "jq FILTER", limit = MAX_FILTER_BYTES)));
         context.status = 2;
         return Ok(());
     }

@@ -2,6 +2,7 @@
 
 use super::{Context, Outcome, Take, bytes, fail, not_modelled, random_bytes};
 use crate::i18n::t;
+use crate::shell::system::Effect;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use std::collections::BTreeMap;
@@ -57,7 +58,7 @@ pub(super) fn openssl(context: &mut Context<'_>, args: &[&str]) -> Outcome {
         write_pem(context, "PRIVATE KEY", options.get("-keyout").unwrap_or(&"privkey.pem"))?;
     }
     write_pem(context, kind, options.get("-out").unwrap_or(&"/dev/stdout"))?;
-    context.note = Some(t!(tools_openssl_stand_in));
+    context.note = Some(Effect::Unmodelled(t!(tools_openssl_stand_in)));
     Ok(())
 }
 

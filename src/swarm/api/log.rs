@@ -66,7 +66,7 @@ pub struct LogPart {
     /// Lines received since the previous chunk.
     pub lines: Arc<Vec<LogLine>>,
     /// Set when the stream has ended, with the error if it failed.
-    pub ended: Option<Result<(), String>>,
+    pub ended: Option<Result<(), super::ApiError>>,
 }
 
 #[cfg(test)]

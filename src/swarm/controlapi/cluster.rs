@@ -96,7 +96,7 @@ pub fn update(
         return Err(ApiError::grpc(Code::Unavailable, "the cluster is not ready"));
     };
     if old.meta.version != version {
-        return Err(ApiError::grpc(Code::Unknown, "update out of sequence"));
+        return Err(ApiError::out_of_sequence());
     }
     let rotation = rotation(&old, spec, tx.wall(), ids)?;
     let defaults = Cluster::default();

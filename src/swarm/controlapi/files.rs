@@ -77,7 +77,7 @@ pub fn update(
         return Err(invalid("only updates to Labels are allowed"));
     }
     if file.meta.version != version {
-        return Err(ApiError::grpc(Code::Unknown, "update out of sequence"));
+        return Err(ApiError::out_of_sequence());
     }
     let mut changed = StoredFile::clone(&file);
     changed.spec = Arc::new(FileSpec { labels: spec.labels.clone(), ..FileSpec::clone(&file.spec) });

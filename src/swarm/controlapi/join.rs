@@ -8,7 +8,7 @@ use crate::swarm::ca::{Credentials, RootCa, RootId};
 use crate::swarm::component::Ids;
 use crate::swarm::object::{
     Availability, Cluster, Id, Labels, Node, NodeDescription, NodeKey, NodeSpec, NodeState, NodeStatus, Role,
-    token_digest,
+    StatusReason, token_digest,
 };
 use crate::swarm::rpc::{JoinGrant, JoinRequest};
 use crate::swarm::store::{ChangeReason, LineageId, Transaction};
@@ -58,7 +58,7 @@ pub fn new_node(
         spec: NodeSpec { name: "".into(), labels: Arc::new(labels), role, availability },
         role,
         description,
-        status: NodeStatus { state: NodeState::Unknown, message: "", addr },
+        status: NodeStatus { state: NodeState::Unknown, reason: StatusReason::None, addr },
         certificate: Default::default(),
         attachments: Arc::default(),
         container_attachments: Arc::default(),

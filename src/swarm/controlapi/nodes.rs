@@ -46,7 +46,7 @@ pub fn update(
         check_demotion(&node, members, tx.state())?;
     }
     if node.meta.version != version {
-        return Err(ApiError::grpc(Code::Unknown, "update out of sequence"));
+        return Err(ApiError::out_of_sequence());
     }
     let mut node = (*node).clone();
     node.spec = NodeSpec { name: spec.name.as_str().into(), labels: Arc::new(spec.labels.clone()), role, availability };

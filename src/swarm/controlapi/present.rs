@@ -66,7 +66,7 @@ pub fn node(node: &Node, view: &ReadContext<'_>) -> api::Node {
         },
         status: api::NodeStatus {
             state: node.status.state.as_str().into(),
-            message: node.status.message.into(),
+            message: node.status.reason.message().into(),
             addr: node.status.addr.to_string(),
         },
         manager_status,

@@ -159,7 +159,7 @@ fn check_limits(mode: Mode, replaces: Option<&Service>, state: &State) -> Result
 }
 
 fn check_version(service: &Service, version: u64) -> Result<(), ApiError> {
-    if service.meta.version == version { Ok(()) } else { Err(ApiError::grpc(Code::Unknown, "update out of sequence")) }
+    if service.meta.version == version { Ok(()) } else { Err(ApiError::out_of_sequence()) }
 }
 
 fn roll_back(service: &Service, version: u64, tx: &mut Transaction) -> Result<Response, ApiError> {

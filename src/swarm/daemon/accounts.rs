@@ -8,6 +8,7 @@ use super::mounts::HostFileSystem;
 use super::tree::{File, Permissions, Tree};
 use crate::i18n::t;
 use crate::shell::Account;
+use crate::swarm::api::{ApiError, ErrorCause};
 use crate::swarm::object::ContainerId;
 use std::sync::{Arc, LazyLock};
 
@@ -102,11 +103,14 @@ impl Accounts {
     }
 
     /// The ID for a name or number. A name that is assumed to exist is stored in `assumed`.
-    fn find(&self, kind: Account, text: &str, assumed: &mut Option<String>) -> Result<u32, String> {
+    fn find(&self, kind: Account, text: &str, assumed: &mut Option<String>) -> Result<u32, ApiError> {
         let (noun, file) = if kind == Account::User { ("user", "passwd") } else { ("group", "group") };
-        match numeric(text)?.or_else(|| self.id(kind, text)) {
+        match numeric(text).map_err(|error| ApiError::new(500, error))?.or_else(|| self.id(kind, text)) {
             Some(id) => Ok(id),
-            None if self.complete => Err(format!("unable to find {noun} {text}: no matching entries in {file} file")),
+            None if self.complete => {
+                let message = format!("unable to find {noun} {text}: no matching entries in {file} file");
+                Err(ApiError::new(500, message).because(ErrorCause::UnknownAccount(text.into())))
+            }
             None => {
                 assumed.get_or_insert_with(|| text.to_owned());
                 Ok(ASSUMED_ID)
@@ -115,7 +119,7 @@ impl Accounts {
     }
 
     /// Resolves `USER[:GROUP]` and additional groups. The error is Docker's.
-    pub fn resolve(&self, text: &str, additional: &[String]) -> Result<User, String> {
+    pub fn resolve(&self, text: &str, additional: &[String]) -> Result<User, ApiError> {
         let mut parts = text.split(':');
         let (name, group) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
         let mut user = User { home: "/".into(), ..ROOT.clone() };
@@ -183,7 +187,7 @@ impl Container {
     }
 
     /// The user of a command that asks for `USER[:GROUP]`, or for the container's own user if that is empty.
-    pub(crate) fn exec_user(&self, requested: &str, disk: &HostFileSystem) -> Result<User, String> {
+    pub(crate) fn exec_user(&self, requested: &str, disk: &HostFileSystem) -> Result<User, ApiError> {
         match requested {
             "" => Ok(self.user().clone()),
             _ => self.accounts(&self.layer, disk).resolve(requested, &self.spec().groups),
@@ -193,7 +197,7 @@ impl Container {
 
 impl Engine {
     /// Looks up the user of a starting container.
-    pub(super) fn resolve_user(&mut self, id: ContainerId) -> Result<(), String> {
+    pub(super) fn resolve_user(&mut self, id: ContainerId) -> Result<(), ApiError> {
         let Some(container) = self.containers.get_mut(&id) else { return Ok(()) };
         let (configured, groups) = (container.configured_user(), &container.spec().groups);
         if configured.is_empty() && groups.is_empty() {

@@ -44,7 +44,7 @@ use super::registry::{Registry, RegistryCall};
 use crate::engine::{Duration, EventId, Seed, Time};
 use crate::net::HostId;
 use crate::swarm::agent::{Action, Outcome, gossip_pause};
-use crate::swarm::api::{ApiError, LogLine, Response};
+use crate::swarm::api::{ApiError, ErrorCause, LogLine, Response};
 use crate::swarm::client::ClientId;
 use crate::swarm::component::Ids;
 use crate::swarm::network::SandboxEvent;
@@ -258,6 +258,11 @@ pub struct EngineContext<'a> {
     pub asked: Option<EventId>,
 }
 
+/// The outcome of an operation on a task whose container has been removed.
+fn no_container(name: &str) -> Outcome {
+    Outcome::StartFailed(TaskError::new(format!("No such container: {name}"), ErrorCause::ContainerRemoved))
+}
+
 impl Engine {
     /// The container of a task.
     pub fn container_of(&self, task: TaskKey) -> Option<&Container> {
@@ -301,7 +306,8 @@ impl Engine {
             EngineTimer::Attached(task, operation) => match self.provision.poll_waiting(task, operation, cx.now) {
                 Some((task, true)) => self.prepare(task, operation, cx, out),
                 Some((task, false)) => {
-                    out.outcomes.push((task.key, operation, Outcome::Refused(NO_ATTACHMENT.into())));
+                    let error = TaskError::new(NO_ATTACHMENT, ErrorCause::NoNodeAddress);
+                    out.outcomes.push((task.key, operation, Outcome::Refused(error)));
                 }
                 None => {}
             },
@@ -376,8 +382,7 @@ impl Engine {
 
     fn start_task(&mut self, task: &Arc<Task>, operation: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         let Some(&id) = self.by_task.get(&task.key) else {
-            let err = format!("No such container: {}.{}", task.name(), task.id);
-            out.outcomes.push((task.key, operation, Outcome::StartFailed(err.into())));
+            out.outcomes.push((task.key, operation, no_container(&format!("{}.{}", task.name(), task.id))));
             return;
         };
         let container = &self.containers[&id];

@@ -3,12 +3,18 @@
 //! Source: moby `daemon/cluster/executor/container/validate.go` and `daemon/volume/mounts/linux_parser.go`.
 
 use super::tree::normalize_path;
-use crate::swarm::api::Mount;
+use crate::swarm::api::{ApiError, Mount, MountFailure};
 pub use crate::swarm::filesystem::HostFileSystem;
 
 /// The error for a missing bind mount source.
-pub fn no_source(source: &str) -> String {
-    format!("invalid mount config for type \"bind\": bind source path does not exist: {source}")
+pub(super) fn no_source(source: &str) -> ApiError {
+    let message = format!("invalid mount config for type \"bind\": bind source path does not exist: {source}");
+    ApiError::new(400, message).because(MountFailure::NoSource(source.into()))
+}
+
+/// Any other error in a mount's settings.
+pub(super) fn invalid(message: String) -> ApiError {
+    ApiError::new(400, message).because(MountFailure::Other)
 }
 
 /// Returns the error for the first invalid mount of a task, if any.
@@ -16,7 +22,7 @@ pub fn no_source(source: &str) -> String {
 pub fn mounts_error(mounts: &[Mount], paths: &HostFileSystem) -> Option<String> {
     mounts.iter().find_map(|mount| {
         let is_named_volume = kind_of(mount) == "volume" && !mount.source.is_empty();
-        let error = verify_for_task(mount).and_then(|()| verify(mount, paths)).err();
+        let error = verify_for_task(mount).and_then(|()| verify(mount, paths)).err().map(|error| error.message);
         error.or_else(|| super::volumes::name_error(&mount.source).filter(|_| is_named_volume))
     })
 }
@@ -26,18 +32,20 @@ fn kind_of(mount: &Mount) -> &str {
 }
 
 /// The agent's checks.
-pub(super) fn verify_for_task(mount: &Mount) -> Result<(), String> {
+pub(super) fn verify_for_task(mount: &Mount) -> Result<(), ApiError> {
     let Mount { source, target, .. } = mount;
+    let relative = |part: &str, path: &str| {
+        let message = format!("invalid {part}, must be an absolute path: {path}");
+        ApiError::new(400, message).because(MountFailure::RelativePath(path.into()))
+    };
     Err(match kind_of(mount) {
-        kind if !target.starts_with('/') && kind != "npipe" => {
-            format!("invalid mount target, must be an absolute path: {target}")
-        }
-        "bind" if !source.starts_with('/') => format!("invalid bind mount source, must be an absolute path: {source}"),
+        kind if !target.starts_with('/') && kind != "npipe" => relative("mount target", target),
+        "bind" if !source.starts_with('/') => relative("bind mount source", source),
         "volume" if source.starts_with('/') => {
-            format!("invalid volume mount source, must not be an absolute path: {source}")
+            invalid(format!("invalid volume mount source, must not be an absolute path: {source}"))
         }
-        "tmpfs" if !source.is_empty() => "invalid tmpfs source, source must be empty".into(),
-        "npipe" if source.is_empty() => "invalid npipe source, source must not be empty".into(),
+        "tmpfs" if !source.is_empty() => invalid("invalid tmpfs source, source must be empty".into()),
+        "npipe" if source.is_empty() => invalid("invalid npipe source, source must not be empty".into()),
         _ => return Ok(()),
     })
 }
@@ -56,9 +64,9 @@ pub(super) fn verify_target(target: &str) -> Result<(), String> {
 }
 
 /// The engine's checks.
-pub(super) fn verify(mount: &Mount, paths: &HostFileSystem) -> Result<(), String> {
+pub(super) fn verify(mount: &Mount, paths: &HostFileSystem) -> Result<(), ApiError> {
     let kind = kind_of(mount);
-    verify_fields(mount).map_err(|error| format!("invalid mount config for type \"{kind}\": {error}"))?;
+    verify_fields(mount).map_err(|error| invalid(format!("invalid mount config for type \"{kind}\": {error}")))?;
     let creates_source = mount.bind_options.as_ref().is_some_and(|bind| bind.create_mountpoint);
     if kind == "bind" && !creates_source && !paths.has(&mount.source) { Err(no_source(&mount.source)) } else { Ok(()) }
 }

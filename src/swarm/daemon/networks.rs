@@ -74,7 +74,7 @@ impl Daemon<'_> {
                 Ok(Response::Created(id)) => Ok(Response::Created(id)),
                 _ if !self.cx.is_manager => {
                     swarm_networks::reserved_name(&request.name)?;
-                    Err(ApiError::new(403, NOT_IN_SWARM).into())
+                    Err(ApiError::not_a_manager(403, NOT_IN_SWARM).into())
                 }
                 error => error,
             },

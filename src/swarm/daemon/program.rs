@@ -12,7 +12,7 @@ use super::image::{Contents, ImageBehaviour};
 use super::{exec, official};
 use crate::engine::Duration;
 use crate::shell::{self, Environment};
-use crate::swarm::api::ContainerSpec;
+use crate::swarm::api::{ContainerSpec, ExecFailure, ExecProblem};
 use crate::swarm::rules::Rules;
 pub use prediction::PredictedRun;
 pub(crate) use prediction::is_last_command;
@@ -26,7 +26,7 @@ pub struct Program {
     /// The command line as separate words.
     pub words: Arc<[String]>,
     /// The error that prevents it from starting, if any.
-    pub missing: Option<Arc<str>>,
+    pub missing: Option<Arc<ExecFailure>>,
     /// Set if it exits on its own.
     pub ends: Option<NaturalExit>,
     /// The signals that terminate it.
@@ -137,7 +137,7 @@ impl Launcher<'_> {
         // `/app` is also a common name for a compiled program.
         let is_program = name == "/app" && (self.find)(name) != ProgramLookup::Missing;
         if !is_program && name.strip_prefix('/').is_some_and(|dir| official::ROOT_DIRECTORIES.contains(&dir)) {
-            program.missing = Some(format!("exec: \"{name}\": is a directory: permission denied").into());
+            program.missing = Some(ExecProblem::Directory.of(name).into());
             return Launch::Waits;
         }
         // Entrypoint scripts pass options on to their server, except for nginx's.
@@ -151,7 +151,7 @@ impl Launcher<'_> {
             if let Some(script) = wrapper {
                 return program.fail(format!("{script}: 47: exec: {name}: not found"), 127);
             }
-            program.missing = Some(not_found(name).into());
+            program.missing = Some(ExecProblem::NotFound.of(name).into());
             return Launch::Waits;
         }
         if !self.piped && (spec.tty || spec.open_stdin) && argv.len() == 1 && (exec::is_shell(name) || name == "cat") {
@@ -290,14 +290,6 @@ impl Program {
     }
 }
 
-/// The runtime's error for a program that does not exist.
-pub(super) fn not_found(name: &str) -> String {
-    match name.contains('/') {
-        true => format!("exec: \"{name}\": stat {name}: no such file or directory"),
-        false => format!("exec: \"{name}\": executable file not found in $PATH"),
-    }
-}
-
 /// Joins a command line as Docker displays it: arguments that contain a space are quoted, without escaping.
 fn join_command_line(words: &[String]) -> String {
     let mut line = String::with_capacity(words.iter().map(|word| word.len() + 1).sum());
@@ -365,7 +357,7 @@ mod tests {
         assert_eq!(&*trap.command, "sh -c 'trap 'exit 0' TERM; while :; do sleep 0.2; done'");
         let spec = ContainerSpec { image: "alpine".into(), args: vec!["/no/such".into()], ..Default::default() };
         assert_eq!(
-            Program::of(&ImageBehaviour::default(), &spec).missing.as_deref(),
+            Program::of(&ImageBehaviour::default(), &spec).missing.map(|failure| failure.to_string()).as_deref(),
             Some("exec: \"/no/such\": stat /no/such: no such file or directory")
         );
     }
@@ -393,7 +385,7 @@ mod tests {
             ..Default::default()
         };
         assert_eq!(
-            Program::of(&image, &spec(&["curl", "x"])).missing.as_deref(),
+            Program::of(&image, &spec(&["curl", "x"])).missing.map(|failure| failure.to_string()).as_deref(),
             Some("exec: \"curl\": executable file not found in $PATH")
         );
         assert!(Program::of(&image, &spec(&[])).missing.is_some());

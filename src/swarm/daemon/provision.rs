@@ -9,7 +9,7 @@
 mod templates;
 
 use crate::engine::{Duration, Seed, Time};
-use crate::swarm::api::FileTarget;
+use crate::swarm::api::{ApiError, ErrorCause, FileFailure, FileTarget};
 use crate::swarm::object::{
     Attachment, ContainerAttachment, ContainerId, FileKey, FileKind, Id, Network, NetworkKey, StoredFile, Subnet, Task,
     TaskKey,
@@ -81,6 +81,12 @@ pub struct Provision {
 
 fn overlaps(network: &Network, subnet: Subnet) -> bool {
     network.allocated.iter().flat_map(|state| &state.pools).any(|pool| pool.subnet.overlaps(subnet))
+}
+
+fn store_error(failure: FileFailure, reason: &str) -> ApiError {
+    let noun = failure.kind.noun();
+    ApiError::new(500, format!("unable to get {noun} from {noun} store: {reason}"))
+        .because(ErrorCause::File(failure.into()))
 }
 
 impl Provision {
@@ -369,20 +375,19 @@ impl Provision {
 
     /// The error if a task's secrets or configs are unavailable, or have an owner that is not a number. A rollback can
     /// restore a reference to one that has since been removed.
-    pub(super) fn files_error(&self, task: &Task) -> Option<String> {
+    pub(super) fn files_error(&self, task: &Task) -> Option<ApiError> {
         let container = &task.spec.api.container_spec;
-        let has = |kind: FileKind, id: &str| self.file(kind, id).is_some();
-        let secret = container.secrets.iter().find(|secret| !has(FileKind::Secret, &secret.id));
-        let config = || container.configs.iter().find(|config| !has(FileKind::Config, &config.id));
-        let missing = |kind: &str, id: &str| format!("unable to get {kind} from {kind} store: {kind} {id} not found");
-        secret
-            .map(|secret| missing("secret", &secret.id))
-            .or_else(|| config().map(|config| missing("config", &config.id)))
-            .or_else(|| self.expansions.get(&task.key)?.error.clone())
-            .or_else(|| {
-                let mut ids = templates::references(container).flat_map(|(_, _, target)| [&target.uid, &target.gid]);
-                ids.find_map(|id| super::validate::parse_int(id).err())
-            })
+        let secrets = container.secrets.iter().map(|secret| (FileKind::Secret, &secret.id, &secret.name));
+        let mut files =
+            secrets.chain(container.configs.iter().map(|config| (FileKind::Config, &config.id, &config.name)));
+        if let Some((kind, id, name)) = files.find(|(kind, id, _)| self.file(*kind, id).is_none()) {
+            let failure = FileFailure { kind, removed: Some(name.clone()) };
+            return Some(store_error(failure, &format!("{} {id} not found", kind.noun())));
+        }
+        self.expansions.get(&task.key).and_then(|expansion| expansion.error.clone()).or_else(|| {
+            let mut ids = templates::references(container).flat_map(|(_, _, target)| [&target.uid, &target.gid]);
+            ids.find_map(|id| super::validate::parse_int(id).err()).map(|error| ApiError::new(500, error))
+        })
     }
 
     /// Drops the attachments and waiting tasks of an agent that has stopped. Instantiated networks remain.

@@ -19,10 +19,10 @@ use super::image::Contents;
 use super::mounts::{self, HostFileSystem};
 use super::program::signal;
 use super::tree::{normalize_path, parent_dir};
-use crate::swarm::api::go;
 use crate::swarm::api::go::quote;
 use crate::swarm::api::{
-    ApiError, ContainerCreate, ContainerSpec, ErrorCause, HealthConfig, HostOptions, LogConfig, MountRequest, Resources,
+    ApiError, ContainerCreate, ContainerSpec, ErrorCause, HealthConfig, HostOptions, LogConfig, MountFailure,
+    MountRequest, Resources, go,
 };
 use crate::swarm::object::{NodeDescription, Task};
 pub(super) use runtime::start_exit_code;
@@ -90,9 +90,12 @@ impl<'a> Settings<'a> {
         if self.request.is_some_and(|request| request.auto_remove && !matches!(&*request.restart, "" | "no")) {
             return Err(invalid("can't create 'AutoRemove' container with restart policy".into()));
         }
-        self.spec.mounts.iter().try_for_each(|mount| mounts::verify(mount, disk)).map_err(invalid_mount)?;
+        self.spec.mounts.iter().try_for_each(|mount| mounts::verify(mount, disk))?;
         self.verify_host_config().map_err(invalid)?;
-        self.verify_platform(node).map_err(invalid)
+        self.verify_hostname().map_err(invalid)?;
+        resources::verify(self.limits, &self.host, node)
+            .map_err(|message| invalid(message).because(ErrorCause::InvalidLimits))?;
+        self.verify_platform().map_err(invalid)
     }
 
     fn verify_process(&self) -> Check {
@@ -132,12 +135,15 @@ impl<'a> Settings<'a> {
         })
     }
 
-    fn verify_platform(&self, node: &NodeDescription) -> Check {
-        let (hostname, host) = (&self.spec.hostname, &*self.host);
+    fn verify_hostname(&self) -> Check {
+        let hostname = &self.spec.hostname;
         reject_if(hostname.len() > MAX_HOSTNAME_BYTES, || {
             format!("hostname {} is too long (maximum {MAX_HOSTNAME_BYTES} bytes)", quote(hostname))
-        })?;
-        resources::verify(self.limits, host, node)?;
+        })
+    }
+
+    fn verify_platform(&self) -> Check {
+        let host = &*self.host;
         let joins = |mode: &str| mode.strip_prefix("container:").is_some_and(|name| !name.is_empty());
         reject_if(!matches!(&*host.ipc, "" | "none" | "private" | "shareable" | "host") && !joins(&host.ipc), || {
             format!("invalid IPC mode: {}", host.ipc)
@@ -170,7 +176,7 @@ impl<'a> Settings<'a> {
         }
         logging::verify(&self.host.log, node).map_err(invalid)?;
         self.verify_security_options().map_err(|message| ApiError::new(500, message))?;
-        volumes::verify_mount_points(self, engine, node).map_err(|error| error.because(ErrorCause::Mount))?;
+        volumes::verify_mount_points(self, engine, node).map_err(|error| error.because(MountFailure::Other))?;
         let dir = normalize_path(&self.spec.dir);
         let is_file = |path: &str| path != "/" && image.has_file(path);
         if is_file(&dir) {
@@ -211,10 +217,10 @@ impl Engine {
         image: &Contents,
         node: &NodeDescription,
     ) -> Result<(), ApiError> {
-        spec.mounts.iter().try_for_each(mounts::verify_for_task).map_err(invalid_mount)?;
+        spec.mounts.iter().try_for_each(mounts::verify_for_task)?;
         let configured = |mount: &&crate::swarm::api::Mount| volumes::driver_of(mount).is_some();
         for mount in spec.mounts.iter().filter(configured) {
-            volumes::verify_volume_of(mount, self, node).map_err(|error| error.because(ErrorCause::Mount))?;
+            volumes::verify_volume_of(mount, self, node).map_err(|error| error.because(MountFailure::Other))?;
         }
         let settings = Settings::of_task(task, spec);
         settings.verify(node, &self.paths)?;
@@ -224,10 +230,6 @@ impl Engine {
 
 fn invalid(message: String) -> ApiError {
     ApiError::new(400, message)
-}
-
-fn invalid_mount(message: String) -> ApiError {
-    invalid(message).because(ErrorCause::Mount)
 }
 
 fn verify_healthcheck(config: &HealthConfig) -> Check {

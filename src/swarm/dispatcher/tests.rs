@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::swarm::object::testing::{plain_node, plain_service, plain_task, plain_task_spec};
-use crate::swarm::object::{Id, NodeStatus, Service, ServiceKey};
+use crate::swarm::object::{Id, NodeStatus, Service, ServiceKey, StatusReason};
 use crate::swarm::store::Change;
 
 /// A dispatcher over a store with two nodes and one task on the first.
@@ -19,7 +19,7 @@ const TASK: TaskKey = TaskKey(0);
 fn node(key: NodeKey) -> Node {
     let mut node = plain_node(key, "");
     node.description = Arc::default();
-    node.status = NodeStatus { state: NodeState::Down, message: "", addr: Ipv4Addr::LOCALHOST };
+    node.status = NodeStatus { state: NodeState::Down, reason: StatusReason::None, addr: Ipv4Addr::LOCALHOST };
     node
 }
 
@@ -109,7 +109,7 @@ impl Bench {
 
     fn node_state(&self, node: NodeKey) -> (NodeState, &'static str) {
         let status = &self.state.nodes.get(node).expect("it is there").status;
-        (status.state, status.message)
+        (status.state, status.reason.message())
     }
 
     fn report(&mut self, from: NodeKey, session: u64, state: TaskState) -> Vec<ToAgent> {

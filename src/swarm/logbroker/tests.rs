@@ -78,7 +78,11 @@ impl Bench {
     /// Drains the subscriber's data: the lines, and the result once the stream has ended.
     fn received(&mut self) -> Vec<(String, Option<Result<(), String>>)> {
         let text = |part: &LogPart| part.lines.iter().map(|line| line.text.clone()).collect::<Vec<_>>().join(",");
-        self.broker.parts.drain(..).map(|(_, part)| (text(&part), part.ended)).collect()
+        self.broker
+            .parts
+            .drain(..)
+            .map(|(_, part)| (text(&part), part.ended.map(|end| end.map_err(|error| error.message))))
+            .collect()
     }
 }
 

@@ -4,13 +4,12 @@
 use super::Manager;
 use super::context::{Audit, Context, Registration, Trace};
 use crate::net::HostId;
+use crate::swarm::api::ApiError;
 use crate::swarm::ca::RenewCall;
 use crate::swarm::ca::authorize::{NODES, authorize};
 use crate::swarm::dispatcher::{DispatcherError, Route, ToAgent, ToDispatcher};
 use crate::swarm::rpc::Body;
 use std::sync::Arc;
-
-pub(super) const NO_LEADER: &str = "rpc error: code = Unknown desc = The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online.";
 
 impl Manager {
     /// Handles a certificate request, or relays it to the leader.
@@ -23,7 +22,7 @@ impl Manager {
             Some(leader) if via.is_none() => {
                 cx.send(leader, Body::Renew { number, host, presented, via: Some(cx.host) })
             }
-            _ => cx.send(from, Body::RenewDone { number, host, result: Arc::new(Err(NO_LEADER.to_owned())) }),
+            _ => cx.send(from, Body::RenewDone { number, host, result: Arc::new(Err(ApiError::no_leader().message)) }),
         }
     }
 

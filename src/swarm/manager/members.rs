@@ -4,12 +4,12 @@
 //!
 //! Source: raft-and-security.md §3.2, §3.3.
 
-use super::authority::NO_LEADER;
 use super::context::{Context, Output};
 use super::{Input, Manager, member_context};
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
 use crate::raft::{ConfChange, ConfChangeKind, Index, MemberId};
+use crate::swarm::api::{ApiError, Code};
 use crate::swarm::component::LeaderTimer;
 pub use crate::swarm::controlapi::MembersView;
 use crate::swarm::object::{Id, NodeKey};
@@ -24,9 +24,6 @@ pub(crate) const RAFT_JOIN_TIMEOUT: Duration = Duration::from_secs(25);
 /// Timeout of a removal. The role manager then tries again.
 const REMOVAL_TIMEOUT: Duration = Duration::from_secs(5);
 
-const LOST_LEADERSHIP: &str =
-    "rpc error: code = FailedPrecondition desc = raft: failed to process the request: node lost leader status";
-
 /// The manager that requested to join Raft.
 #[derive(Clone, Copy, Debug)]
 struct JoinRequester {
@@ -38,7 +35,7 @@ struct JoinRequester {
 }
 
 impl JoinRequester {
-    fn respond(self, result: Result<MemberGrant, String>, cx: &mut Context<'_>) {
+    fn respond(self, result: Result<MemberGrant, ApiError>, cx: &mut Context<'_>) {
         let Self { host, number, via, .. } = self;
         cx.send(via.unwrap_or(host), Body::MemberJoined { number, host, result: Arc::new(result), via });
     }
@@ -116,20 +113,20 @@ impl Manager {
         let JoinRequester { host, number, via, since } = requester;
         if !self.leads() {
             return match self.remote_leader(cx.host) {
-                _ if via.is_some() => requester.respond(Err(LOST_LEADERSHIP.into()), cx),
+                _ if via.is_some() => requester.respond(Err(ApiError::lost_leadership(Code::FailedPrecondition)), cx),
                 Some(leader) => {
                     let (node, id) = node;
                     cx.send(leader, Body::MemberJoin { number, host, node, id, via: Some(cx.host) });
                 }
-                None if since == cx.now && self.has_lost_quorum() => requester.respond(Err(NO_LEADER.into()), cx),
+                None if since == cx.now && self.has_lost_quorum() => requester.respond(Err(ApiError::no_leader()), cx),
                 None => self.waiting_joins.push(WaitingJoin(requester, node)),
             };
         }
         let (node, id) = node;
         // Only a node of this cluster can hold the manager certificate that the call requires.
         if self.state.nodes.get(node).is_none_or(|existing| existing.id != id) {
-            let text = "rpc error: code = PermissionDenied desc = Permission denied: unauthorized peer role: rpc error: code = PermissionDenied desc = Permission denied: remote certificate not part of OUs: [swarm-manager]";
-            return requester.respond(Err(text.into()), cx);
+            let text = "Permission denied: unauthorized peer role: rpc error: code = PermissionDenied desc = Permission denied: remote certificate not part of OUs: [swarm-manager]";
+            return requester.respond(Err(ApiError::grpc(Code::PermissionDenied, text)), cx);
         }
         if let Some(existing) = self.state.member_of_node(node).copied()
             && existing.host == host
@@ -160,8 +157,8 @@ impl Manager {
     pub(super) fn on_member_check_timeout(&mut self, number: u64, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         if let Some((requester, _)) = leader.members.checking.remove(&number) {
-            let text = "rpc error: code = Unknown desc = could not connect to prospective new cluster member using its advertised address: rpc error: code = DeadlineExceeded desc = context deadline exceeded";
-            requester.respond(Err(text.into()), cx);
+            let prefix = "rpc error: code = Unknown desc = could not connect to prospective new cluster member using its advertised address";
+            requester.respond(Err(ApiError::deadline_exceeded().wrapped(500, prefix)), cx);
         }
     }
 
@@ -237,7 +234,7 @@ impl Manager {
     pub(super) fn member_change_lost(&mut self, cx: &mut Context<'_>) {
         let Some(leader) = &mut self.leader else { return };
         if let Some((Change::Add { requester, .. }, _)) = leader.members.in_flight.take() {
-            requester.respond(Err(LOST_LEADERSHIP.into()), cx);
+            requester.respond(Err(ApiError::lost_leadership(Code::FailedPrecondition)), cx);
         }
     }
 
@@ -282,7 +279,7 @@ impl MembershipChanges {
             Change::Remove { .. } => None,
         });
         for requester in checking.chain(waiting) {
-            requester.respond(Err(LOST_LEADERSHIP.into()), cx);
+            requester.respond(Err(ApiError::lost_leadership(Code::FailedPrecondition)), cx);
         }
     }
 }

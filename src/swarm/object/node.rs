@@ -145,10 +145,32 @@ pub struct NodeDescription {
 pub struct NodeStatus {
     /// The node's state.
     pub state: NodeState,
-    /// The reason for the state. Empty for a healthy node.
-    pub message: &'static str,
+    pub reason: StatusReason,
     /// The node's IP address.
     pub addr: Ipv4Addr,
+}
+
+/// Why a dispatcher has given a node its state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StatusReason {
+    /// The node has joined or registered.
+    None,
+    LeaderChanged,
+    MissedHeartbeats,
+    /// It has not registered with a new leader in time.
+    NotRegistered,
+}
+
+impl StatusReason {
+    /// Docker's message.
+    pub fn message(self) -> &'static str {
+        match self {
+            Self::None => "",
+            Self::LeaderChanged => "Node moved to \"unknown\" state due to leadership change in cluster",
+            Self::MissedHeartbeats => "heartbeat failure",
+            Self::NotRegistered => "heartbeat failure for node in \"unknown\" state",
+        }
+    }
 }
 
 /// A node's state.

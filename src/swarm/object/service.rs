@@ -67,6 +67,8 @@ pub struct UpdateStatus {
 /// The failure counts that stopped an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct UpdateFailures {
+    /// The task whose failure exceeded the ratio.
+    pub task: Id,
     /// Number of failed tasks.
     pub failed: u32,
     /// Number of slots to update.

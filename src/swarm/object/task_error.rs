@@ -31,6 +31,7 @@ impl TaskError {
     }
 }
 
+#[cfg(test)]
 impl<T: Into<Arc<str>>> From<T> for TaskError {
     fn from(text: T) -> Self {
         Self::new(text, ErrorCause::Other)

@@ -33,7 +33,7 @@ pub fn plain_node(key: NodeKey, hostname: &str) -> Node {
         certificate: Default::default(),
         status: NodeStatus {
             state: NodeState::Ready,
-            message: "",
+            reason: StatusReason::None,
             addr: Ipv4Addr::new(10, 0, 0, 1 + u8::try_from(key.0 % 200).expect("below 200")),
         },
         host: HostId(u16::try_from(key.0 % 60_000).expect("below 60,000")),

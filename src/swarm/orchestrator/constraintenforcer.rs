@@ -8,8 +8,9 @@
 
 use super::MAX_CHANGES;
 use super::dirty::node_matches;
+use crate::swarm::api::ErrorCause;
 use crate::swarm::component::{Outbox, Writer};
-use crate::swarm::object::{Availability, Node, NodeKey, Task, TaskKey, TaskState};
+use crate::swarm::object::{Availability, Node, NodeKey, Task, TaskError, TaskKey, TaskState};
 use crate::swarm::store::{ChangeReason, Event, State, Transaction};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -73,7 +74,7 @@ impl Enforcer {
                 continue;
             };
             let mut rejected = task.with_state(TaskState::Rejected, MESSAGE, tx.now());
-            rejected.status.err = Some(ERR.into());
+            rejected.status.err = Some(TaskError::new(ERR, ErrorCause::NodeUnfit));
             tx.put_task(rejected, ChangeReason::NonCompliant);
         }
         self.request_turn(out);

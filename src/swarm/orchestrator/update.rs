@@ -402,10 +402,14 @@ impl Updater {
         };
         status.state = state;
         status.message = message.into();
-        status.failures = matches!(write, Write::Pause(_) | Write::PauseRollback(_) | Write::Rollback(_)).then(|| {
+        let blamed = match write {
+            Write::Pause(task) | Write::PauseRollback(task) | Write::Rollback(task) => Some(task),
+            _ => None,
+        };
+        status.failures = blamed.map(|task| {
             let (failed, slots) = (self.failed.len() as u32, self.slots.len() as u32);
             let tolerated = (0..failed).rfind(|count| self.config.tolerates(*count, slots)).unwrap_or(0);
-            UpdateFailures { failed, slots, tolerated }
+            UpdateFailures { task, failed, slots, tolerated }
         });
         match write {
             Write::Complete => status.completed_at = Some(now),

@@ -9,7 +9,7 @@ mod request;
 mod syntax;
 
 use super::pool::{Pool, Server};
-use super::{Decision, Files, Forward, Kind, LoadError, Proxy, Report};
+use super::{Decision, Files, Forward, Kind, LoadError, Proxy, Rejection, Report};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
 use crate::swarm::api::time::date;
@@ -51,7 +51,7 @@ pub(crate) fn load(
     };
     let config = match read(report) {
         Err(LoadError::Fatal(error)) if may_be_repaired(&error, path, files) => {
-            Err(LoadError::NotUnderstood(error.into()))
+            Err(LoadError::NotUnderstood(error.message.into()))
         }
         result => result,
     };
@@ -66,18 +66,10 @@ pub(crate) fn load(
 }
 
 /// Whether a skipped build step may have changed a file on which an error depends.
-fn may_be_repaired(error: &str, main_file: &str, files: &dyn Files) -> bool {
-    let position = error.rsplit_once(" in ").and_then(|(_, position)| position.rsplit_once(':'));
-    match position {
-        Some((file, _)) if !error.contains("not allowed here") && !error.contains("duplicate") => {
-            files.may_differ(file)
-        }
-        _ => {
-            let others = files.under("/etc/nginx");
-            let named = [main_file].into_iter().chain(position.map(|(file, _)| file));
-            named.chain(others.iter().map(String::as_str)).any(|file| files.may_differ(file))
-        }
-    }
+fn may_be_repaired(error: &Rejection, main_file: &str, files: &dyn Files) -> bool {
+    let others =
+        || files.under("/etc/nginx").iter().map(String::as_str).chain([main_file]).any(|file| files.may_differ(file));
+    error.file.as_ref().is_some_and(|file| files.may_differ(file)) || (error.involves_others && others())
 }
 
 impl Proxy {
@@ -95,7 +87,7 @@ impl Proxy {
         for (pool, index, error) in &config.lookups {
             let Some(server) = self.pools.get_mut(pool).and_then(|pool| pool.servers.get_mut(*index)) else { continue };
             if !resolve(server, true, network) {
-                return Err(LoadError::Fatal(error.clone()));
+                return Err(LoadError::Fatal(error.clone().into()));
             }
             if server.external {
                 report.assumptions.push(t!(proxy_external_backend, proxy = "nginx", name = server.name));

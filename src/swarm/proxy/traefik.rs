@@ -9,7 +9,7 @@ mod settings;
 
 use super::{Context, Decision, Files, Forward, Kind, LoadError, Proxy, Report, Request, Retry, Route};
 use crate::engine::{Duration, Key, Time};
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use crate::swarm::api::time::date;
 use crate::swarm::network::connection::{NO_ROUTER_TEXT, reason_phrase};
 use crate::swarm::object::Task;
@@ -157,7 +157,8 @@ impl Traefik {
             let all = &self.settings.entry_points;
             let mut entries: Vec<_> = all.iter().filter(|entry| self.listens(router, entry)).collect();
             // A lack of tasks is no mistake in the labels, and a fallback route may be meant for it.
-            let mut problem = router.problem.clone().filter(|text| !matches!(text, Text::Message("proxy_no_tasks", _)));
+            let mut problem =
+                router.problem.clone().filter(|text| !matches!(text, Text::Message(id::proxy_no_tasks, _)));
             let is_https_only = router.options.has("entrypoints") && matches!(entries[..], [only] if only.port == 443);
             // Clients still come for a router whose entry point or rule is wrong.
             if entries.is_empty() {

@@ -3,10 +3,9 @@
 //!
 //! Source: the curl 8 manual. Messages and exit codes were recorded from curl itself.
 
-use super::CommandOutput;
-use super::HttpRequest;
 use super::client::Client;
 use super::programs::Url;
+use super::{CommandOutput, HttpRequest};
 use crate::engine::Duration;
 use crate::swarm::network::connection::{HttpPage, Outcome, RequestTimeouts};
 use crate::swarm::network::names::Answer;
@@ -77,7 +76,7 @@ struct Options<'a> {
 }
 
 impl<'a> Options<'a> {
-    fn read(args: &[&'a str]) -> Result<Self, String> {
+    fn read(args: &[&'a str]) -> Result<Self, CommandOutput> {
         let mut options = Self::default();
         let mut words = args.iter().copied();
         while let Some(word) = words.next() {
@@ -117,14 +116,15 @@ impl<'a> Options<'a> {
         Ok(options)
     }
 
-    fn value(&mut self, name: &'static str, word: &str, value: Option<&'a str>) -> Result<(), String> {
-        let Some(value) = value else { return Err(format!("curl: option {word}: requires parameter\n{HELP_HINT}")) };
+    fn value(&mut self, name: &'static str, word: &str, value: Option<&'a str>) -> Result<(), CommandOutput> {
+        let Some(value) = value else { return Err(usage_error(word, "requires parameter")) };
         let is_duration = ["max-time", "connect-timeout", "retry-delay"].contains(&name);
         if is_duration && parse_seconds(value).is_none() {
-            return Err(format!("curl: option {word}: expected a proper numerical parameter\n{HELP_HINT}"));
+            return Err(usage_error(word, "expected a proper numerical parameter"));
         }
         if name == "request" && !METHODS.contains(&value) {
-            return Err(format!("swarmlab: the method {value} is not modelled; use one of {}\n", METHODS.join(", ")));
+            let notice = format!("the method {value} is not modelled; use one of {}", METHODS.join(", "));
+            return Err(CommandOutput::unmodelled(2, &notice.into()));
         }
         match name {
             "url" => self.urls.push(value),
@@ -154,11 +154,15 @@ impl<'a> Options<'a> {
     }
 }
 
-fn unknown_option_error(word: &str) -> String {
-    match UNMODELLED_OPTIONS.split(' ').any(|option| option == word) {
-        true => format!("swarmlab: {word} of curl is not modelled yet; run curl without this option\n"),
-        false => format!("curl: option {word}: is unknown\n{HELP_HINT}"),
+fn usage_error(option: &str, problem: &str) -> CommandOutput {
+    CommandOutput::failed(2, format!("curl: option {option}: {problem}\n{HELP_HINT}"))
+}
+
+fn unknown_option_error(word: &str) -> CommandOutput {
+    if !UNMODELLED_OPTIONS.split(' ').any(|option| option == word) {
+        return usage_error(word, "is unknown");
     }
+    CommandOutput::unmodelled(2, &format!("{word} of curl is not modelled yet; run curl without this option").into())
 }
 
 fn parse_seconds(text: &str) -> Option<Duration> {
@@ -201,7 +205,7 @@ pub(crate) fn head(response: &HttpPage) -> String {
 pub(crate) fn curl(client: &Client<'_>, args: &[&str]) -> CommandOutput {
     let options = match Options::read(args) {
         Ok(options) => options,
-        Err(error) => return CommandOutput::failed(2, error),
+        Err(refusal) => return refusal,
     };
     if options.urls.is_empty() {
         return CommandOutput::failed(2, HELP_HINT);

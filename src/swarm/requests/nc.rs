@@ -1,10 +1,9 @@
 //! BusyBox's `nc`. A connection carries one message in each direction: the standard input of either end.
 
-use super::CommandOutput;
-use super::HttpRequest;
 use super::client::Client;
 use super::options::Options;
 use super::programs::connect_error;
+use super::{CommandOutput, HttpRequest};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::shell::socket::UNKNOWN_HOST;
@@ -65,7 +64,7 @@ pub(crate) fn listener(args: &[&str], input: &str) -> Result<Option<Listener>, C
 pub(crate) fn connect(client: &Client<'_>, args: &[&str], input: &str) -> Result<CommandOutput, CommandOutput> {
     let options = parse(args)?;
     if options.has('l') {
-        return Err(CommandOutput::notice(2, &t!(container_nc_listen_on_host)));
+        return Err(CommandOutput::unmodelled(2, &t!(container_nc_listen_on_host)));
     }
     let [host, number] = options.operands[..] else { return Err(usage()) };
     let (port, timeout) = (port(number)?, options.seconds("nc", 'w')?);
@@ -85,7 +84,9 @@ pub(crate) fn connect(client: &Client<'_>, args: &[&str], input: &str) -> Result
         Outcome::Answered(_) if scan => {}
         Outcome::Answered(page) if !page.text.is_empty() => result.out = super::curl::head(page) + &page.html(),
         Outcome::Answered(page) if page.file.is_some() => result.out = page.html(),
-        Outcome::Answered(_) => result = CommandOutput::notice(0, &t!(container_nc_reply_not_modelled, port = number)),
+        Outcome::Answered(_) => {
+            result = CommandOutput::unmodelled(0, &t!(container_nc_reply_not_modelled, port = number))
+        }
         // A UDP sender gets no delivery status.
         _ if udp => {}
         failed => {

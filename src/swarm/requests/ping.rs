@@ -36,7 +36,7 @@ pub(crate) struct Ping {
 impl Ping {
     pub fn start(client: &Client<'_>, args: &[&str]) -> Result<Self, CommandOutput> {
         if args.iter().any(|arg| arg.starts_with("-M")) {
-            return Err(CommandOutput::notice(2, &t!(container_ping_use_size)));
+            return Err(CommandOutput::unmodelled(2, &t!(container_ping_use_size)));
         }
         let options = Options::parse("ping", args, "c:W:w:i:s:qn4", &[])?;
         let Some(name) = options.operands.first() else {

@@ -2,10 +2,9 @@
 //!
 //! Source: networking.md §3.4, §4.3; recordings docker-29/01 and 05, docker/10; BusyBox 1.35.
 
-use super::CommandOutput;
-use super::HttpRequest;
 use super::client::{Client, JournalEntry, Network, PendingOperation};
 use super::options::Options;
+use super::{CommandOutput, HttpRequest};
 use crate::engine::{Duration, Time};
 use crate::swarm::network::connection::Outcome;
 use crate::swarm::network::names::Answer;
@@ -338,7 +337,7 @@ fn wget(client: &Client<'_>, args: &[&str]) -> Result<CommandOutput, CommandOutp
                 };
             }
             let (out, saved) = if file == "-" { (body, Vec::new()) } else { (String::new(), vec![(file, body)]) };
-            return Ok(CommandOutput { out, err, status: 0, took, saved });
+            return Ok(CommandOutput { out, err, took, saved, ..CommandOutput::default() });
         }
         Outcome::TimedOut | Outcome::NoAnswer => "download timed out".to_owned(),
         Outcome::Reset => "error getting response: Connection reset by peer".to_owned(),

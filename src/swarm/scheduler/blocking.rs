@@ -3,6 +3,7 @@
 
 use super::queue::TaskGroup;
 use super::{QueueOrder, Scheduler, put_unplaceable};
+use crate::swarm::api::ErrorCause;
 use crate::swarm::component::Outbox;
 use crate::swarm::object::TaskError;
 use crate::swarm::store::Transaction;
@@ -20,7 +21,7 @@ impl Scheduler {
             self.queue.hold(group.clone());
         }
         let Some(head) = self.place_in_turn(tx) else { return };
-        let error = TaskError::from(BLOCKED);
+        let error = TaskError::new(BLOCKED, ErrorCause::Queued);
         for &key in arrivals.iter().filter(|group| group.key > head.key).flat_map(|group| &group.tasks) {
             if let Some(task) = tx.state().tasks.get(key).cloned() {
                 put_unplaceable(&task, &error, tx);

@@ -145,8 +145,8 @@ impl State {
 
     /// The task with whose ID the status message ends.
     fn blamed_task(&self, service: &Service) -> Option<Arc<Task>> {
-        let (_, id) = service.update_status.as_ref()?.message.rsplit_once(' ')?;
-        self.tasks_of_service(service.key).rfind(|task| task.id.has_text(id)).cloned()
+        let id = service.update_status.as_ref()?.failures?.task;
+        self.tasks_of_service(service.key).rfind(|task| task.id == id).cloned()
     }
 }
 

@@ -3,7 +3,7 @@
 //! They are not events, so they change neither the fingerprint nor the output of any command.
 
 use super::{Env, World};
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ impl Env {
     /// Records an assumption, unless an equal message is already recorded.
     pub(crate) fn assume(&mut self, message: Text) {
         // The client cannot know whether any image has CPU keys.
-        if matches!(message, Text::Message("load_limit_without_keys", _)) && self.catalogue.has_cpu_profiles() {
+        if matches!(message, Text::Message(id::load_limit_without_keys, _)) && self.catalogue.has_cpu_profiles() {
             return;
         }
         let count = self.assumptions.len();

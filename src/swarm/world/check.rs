@@ -16,13 +16,13 @@ mod raft;
 mod security;
 mod views;
 
+use super::{Env, NodeChanges};
 use crate::swarm::invariants;
 
-use super::Env;
 use super::record::TraceEvent;
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
-use crate::swarm::object::{Cluster, Mode, Network, Node, NodeState, Task, TaskState};
+use crate::swarm::object::{Cluster, Mode, Network, NodeState, Task, TaskState};
 use crate::swarm::store::{ChangeReason, Event as StoreEvent, LineageId, State};
 pub(super) use periodic::Schedule;
 use std::fmt;
@@ -201,14 +201,14 @@ impl Env {
                         node: new.key,
                         name: self.names[new.host.index()].clone(),
                         state: new.status.state,
-                        message: new.status.message,
+                        reason: new.status.reason,
                         availability,
                         joined: old.is_none(),
                     });
                 }
-                if let Some(change) = old.as_ref().and_then(|old| describe_node_change(old, new)) {
+                if let Some(change) = old.as_ref().and_then(|old| NodeChanges::between(old, new)) {
                     let name = self.names[new.host.index()].clone();
-                    self.remark(TraceEvent::NodeWanted { name, change: change.into() });
+                    self.remark(TraceEvent::NodeWanted { name, change });
                 }
             }
             StoreEvent::Node { old: Some(old), new: None } => {
@@ -403,23 +403,4 @@ fn task_violation(old: Option<&Task>, new: &Task, reason: &ChangeReason) -> Opti
         }
     }
     None
-}
-
-/// Describes the changes to a node's role and labels, if any. Availability is reported separately.
-fn describe_node_change(old: &Node, new: &Node) -> Option<String> {
-    let mut changes = Vec::new();
-    if old.spec.role != new.spec.role {
-        changes.push(format!("role {}", new.spec.role.as_str()));
-    }
-    let labels = [
-        ("label", &*old.spec.labels, &*new.spec.labels),
-        ("engine label", &old.description.engine_labels, &new.description.engine_labels),
-    ];
-    for (kind, old, new) in labels {
-        let added = new.iter().filter(|(key, value)| old.get(*key) != Some(*value));
-        changes.extend(added.map(|(key, value)| format!("{kind} {key}={value}")));
-        let removed = old.keys().filter(|key| !new.contains_key(*key));
-        changes.extend(removed.map(|key| format!("no {kind} {key}")));
-    }
-    (!changes.is_empty()).then(|| changes.join(", "))
 }

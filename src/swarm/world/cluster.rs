@@ -18,9 +18,8 @@ mod runner;
 mod service_logs;
 mod swarm_lock;
 
-pub(super) use call::NO_LEADER;
 pub use call::{Call, CallTimer};
-pub use credentials::NotStarted;
+pub use credentials::{NotStarted, StartBlocker};
 pub(super) use recover::pending_recovery;
 pub(super) use role::dial_error;
 pub use role::{RoleChange, RoleTimer};
@@ -106,7 +105,7 @@ impl Host {
             SwarmRequest::Network => self.network_reply(request_id, request, Err(network_not_found("")), env),
             _ if !has_control_api => {
                 if !self.held_while_stopping(request_id) {
-                    env.reply(request_id, Err(ApiError::new(503, self.no_manager_message()).into()));
+                    env.reply(request_id, Err(self.no_manager().into()));
                 }
             }
             SwarmRequest::OpenLogs => self.open_logs(request_id, request, env),
@@ -131,8 +130,7 @@ impl Host {
         // A network that exists on this host is found by name even if the leader has removed it.
         let id = self.with_daemon(env, |daemon| daemon.swarm_network_id(name));
         let Some(manager) = &self.manager else {
-            let error =
-                if id == name { network_not_found(name) } else { ApiError::new(503, self.no_manager_message()).into() };
+            let error = if id == name { network_not_found(name) } else { self.no_manager().into() };
             return env.reply(request_id, Err(error));
         };
         let replaced = self.engine.provision.instances().map(|instance| &instance.network).any(|old| {
@@ -174,15 +172,16 @@ impl Host {
     }
 
     /// The error for a request that needs a manager.
-    fn no_manager_message(&self) -> &'static str {
-        match (&self.not_started, &self.disk.node) {
+    fn no_manager(&self) -> ApiError {
+        let message = match (&self.not_started, &self.disk.node) {
             // A daemon whose swarm node has failed reports that it is in no swarm.
             _ if self.has_ended() => NOT_IN_SWARM,
-            (Some(NotStarted::Locked), _) => credentials::LOCKED,
-            (Some(NotStarted::Failed(_)), _) | (None, None) => NOT_IN_SWARM,
+            (Some(NotStarted::Locked), _) => return ApiError::new(503, credentials::LOCKED),
+            (Some(NotStarted::Failed(..)), _) | (None, None) => NOT_IN_SWARM,
             (None, Some(_)) if self.role.is_preparing() => MANAGER_NOT_READY,
             (None, Some(_)) => NOT_A_MANAGER,
-        }
+        };
+        ApiError::not_a_manager(503, message)
     }
 }
 

@@ -4,7 +4,7 @@ use super::cluster::{CallTimer, RoleTimer};
 use crate::engine::{Duration, Time};
 use crate::net::{Boot, HostId};
 use crate::swarm::agent::AgentTimer;
-use crate::swarm::api::{Answer, Request};
+use crate::swarm::api::{Answer, ApiError, Request};
 use crate::swarm::ca::{RenewerTimer, RootCa};
 pub use crate::swarm::client::ClientId;
 pub(crate) use crate::swarm::client::RequestId;
@@ -14,7 +14,7 @@ use crate::swarm::dispatcher::{ToAgent, ToDispatcher};
 use crate::swarm::network::NetworkTimer;
 use crate::swarm::network::gossip::plane;
 use crate::swarm::network::record::Record;
-pub use crate::swarm::rpc::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest, MemberGrant, Packet};
+pub use crate::swarm::rpc::{Body, ControlRequest, JoinGrant, JoinRequest, MemberGrant, Packet};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
@@ -153,8 +153,7 @@ pub enum Event {
 /// A failed TLS handshake.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TlsFailure {
-    /// The error message.
-    pub text: String,
+    pub error: ApiError,
     /// The untrusted root CA, if the caller does not trust the peer's certificate.
     pub stranger: Option<RootCa>,
 }

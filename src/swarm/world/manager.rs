@@ -8,7 +8,7 @@ use super::{Disk, Env, Host, World};
 use crate::engine::Time;
 use crate::net::HostId;
 use crate::raft::Term;
-use crate::swarm::api::Request;
+use crate::swarm::api::{ApiError, Request};
 use crate::swarm::ca::{Certificate, RenewCall};
 use crate::swarm::component::LeaderTimer;
 use crate::swarm::daemon::events;
@@ -19,8 +19,6 @@ use crate::swarm::manager::{Input, Manager, Peer, ReplyTarget};
 use crate::swarm::object::{Id, NodeKey};
 use crate::swarm::store::ProposalKind;
 use std::sync::Arc;
-
-const NOT_A_MEMBER: &str = "rpc error: code = FailedPrecondition desc = raft: node is not yet part of a raft cluster";
 
 impl Host {
     /// Runs one step of the manager, if there is one, and carries out its outputs.
@@ -176,7 +174,7 @@ impl Host {
     /// Handles a request to join Raft from a node with a manager certificate.
     pub fn member_asked(&mut self, number: u64, host: HostId, node: (NodeKey, Id), via: Option<HostId>, env: &mut Env) {
         if self.manager.is_none() {
-            let body = Body::MemberJoined { number, host, result: Arc::new(Err(NOT_A_MEMBER.into())), via };
+            let body = Body::MemberJoined { number, host, result: Arc::new(Err(ApiError::not_in_raft())), via };
             return env.send(self.id, self.boot, via.unwrap_or(host), None, body);
         }
         self.with_manager(env, |manager, cx| manager.on_member_join_request(number, host, node, via, cx));
@@ -193,7 +191,7 @@ impl Host {
         env: &mut Env,
     ) {
         if self.manager.is_none() {
-            let text = dial_error(&env.swarm_addr(self.id), "connection refused");
+            let text = dial_error(&env.swarm_addr(self.id), "connection refused").message;
             return env.send(
                 self.id,
                 self.boot,

@@ -1,13 +1,14 @@
 //! Trace events, as structured data. Other modules render them as text.
 
 use super::fault::{Fault, Impact};
+use super::{NodeChanges, StartBlocker};
 use crate::engine::{EventId, Time};
 use crate::net::HostId;
 use crate::swarm::api;
 use crate::swarm::manager::steps::{Overwrite, RefusedVote};
 use crate::swarm::object::{
-    Id, Mode, NodeKey, NodeState, PortConfig, Role, ServiceKey, TaskError, TaskKey, TaskState, UpdateFailures,
-    UpdateState,
+    Id, Mode, NodeKey, NodeState, PortConfig, Role, ServiceKey, StatusReason, TaskError, TaskKey, TaskState,
+    UpdateFailures, UpdateState,
 };
 use crate::swarm::store::{ChangeReason, LineageId};
 use std::hash::{Hash, Hasher};
@@ -144,8 +145,7 @@ pub enum TraceEvent {
         name: Arc<str>,
         /// New state.
         state: NodeState,
-        /// The status message.
-        message: &'static str,
+        reason: StatusReason,
         /// The new availability, if it changed.
         availability: Option<&'static str>,
         /// Whether the node has just joined.
@@ -268,6 +268,7 @@ pub enum TraceEvent {
         host: HostId,
         /// The reason.
         text: Arc<str>,
+        blocker: StartBlocker,
     } = 27,
     /// A node renewed its certificate.
     Certificate {
@@ -310,8 +311,7 @@ pub enum TraceEvent {
     NodeWanted {
         /// The node's name.
         name: Arc<str>,
-        /// The change: `label zone=east`, `no label zone`, `role manager`, `engine label ssd=yes`.
-        change: Arc<str>,
+        change: NodeChanges,
     } = 33,
     /// A host left its swarm. Not part of the fingerprint.
     Left {

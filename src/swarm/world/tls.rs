@@ -5,9 +5,10 @@
 //! renewals always open a new one. Authorisation (role, removal) is checked where a call arrives.
 
 use super::World;
-use super::event::{Body, Event, JoinError, Packet, TlsFailure};
+use super::event::{Body, Event, Packet, TlsFailure};
 use crate::net::{HostId, Transit};
 use crate::swarm::agent::CALL_TIMEOUT;
+use crate::swarm::api::{ApiError, Code};
 use crate::swarm::ca::authorize::{MANAGERS, authorize};
 use crate::swarm::ca::{Credentials, TlsError};
 use crate::swarm::dispatcher::ToDispatcher;
@@ -94,7 +95,7 @@ impl World {
             return false;
         }
         let Err(error) = self.host(*host).check_root(&cluster.root, &self.env) else { return false };
-        let result = Arc::new(Err(JoinError { message: error.to_string() }));
+        let result = Arc::new(Err(ApiError::new(500, error.to_string())));
         let body = Body::JoinDone { call: *call, host: *host, result, via: None };
         let boot = manager.boot;
         self.env.send(packet.to, boot, packet.from, None, body);
@@ -135,17 +136,17 @@ impl World {
         // The client verifies first. Failures on either side produce the same message.
         if let Err(error) = verify(server_credentials, client_credentials, client.wall(now)) {
             let unknown_root = (error == TlsError::UnknownAuthority).then_some(server_credentials.trust);
-            return Some(TlsFailure { text: unavailable(&error), stranger: unknown_root });
+            return Some(TlsFailure { error: unavailable(&error), stranger: unknown_root });
         }
         if let Err(error) = verify(client_credentials, server_credentials, server.wall(now)) {
-            return Some(TlsFailure { text: unavailable(&error), stranger: None });
+            return Some(TlsFailure { error: unavailable(&error), stranger: None });
         }
         if body.is_manager_only()
             && let Some(cluster) = server.manager.as_ref().and_then(|manager| manager.state.cluster.as_ref())
             && let Err(denied) =
                 authorize(Some(&client_credentials.certificate), MANAGERS, cluster.id, &cluster.blacklist)
         {
-            return Some(TlsFailure { text: denied.error().message, stranger: None });
+            return Some(TlsFailure { error: denied.error(), stranger: None });
         }
         None
     }
@@ -160,6 +161,6 @@ impl World {
     }
 }
 
-fn unavailable(error: &TlsError) -> String {
-    format!("rpc error: code = Unavailable desc = connection error: desc = \"{error}\"")
+fn unavailable(error: &TlsError) -> ApiError {
+    ApiError::grpc(Code::Unavailable, format!("connection error: desc = \"{error}\""))
 }

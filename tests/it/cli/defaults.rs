@@ -43,6 +43,18 @@ fn a_comparison_fails_on_a_warning() {
 }
 
 #[test]
+fn varying_an_undeclared_variable_points_to_its_table() {
+    let sandbox = fixtures("undeclared");
+    let points_to_vars = |axis: &str| {
+        let output = sandbox.run(&format!("compare misspelt.toml --vary {axis}=x,y --seeds 1..2"), "");
+        assert_eq!(output.status, Some(2));
+        output.stderr.contains("[vars]")
+    };
+    assert!(points_to_vars("replicas"));
+    assert!(!points_to_vars("duration") && !points_to_vars("cluster.replicas"));
+}
+
+#[test]
 #[ignore = "slow"]
 fn a_single_replica_does_not_survive_every_seed() {
     let sandbox = fixtures("ties");

@@ -41,7 +41,7 @@ fn a_dead_node_stays_ready_until_its_heartbeat_times_out() {
         let took = wait_for_state(&mut lab, "w1", NodeState::Down, failed_at);
         assert!(is_between_millis(took, 8_900, 16_800), "seed {seed}: {took:?}");
         delays.insert(took);
-        assert_eq!(node(lab.session.world(), "w1").map(|node| node.status.message), Some("heartbeat failure"));
+        assert_eq!(node(lab.session.world(), "w1").map(|node| node.status.reason.message()), Some("heartbeat failure"));
     }
     assert!(delays.len() > 6, "the delay depends on the last heartbeat: {delays:?}");
 }
@@ -84,7 +84,7 @@ fn a_new_leader_marks_live_nodes_unknown_until_they_register() {
     let message = "Node moved to \"unknown\" state due to leadership change in cluster";
     for name in ["m1", "m2", "m3", "w1"] {
         let node = node(lab.session.world(), name).expect("the node exists");
-        assert_eq!((node.status.state, node.status.message), (NodeState::Unknown, message), "{name}");
+        assert_eq!((node.status.state, node.status.reason.message()), (NodeState::Unknown, message), "{name}");
     }
     assert_eq!(node(lab.session.world(), "w2").map(|node| node.status.state), Some(NodeState::Down));
     for name in ["m2", "m3", "w1"] {
@@ -93,7 +93,7 @@ fn a_new_leader_marks_live_nodes_unknown_until_they_register() {
     }
     let took = wait_for_state(&mut lab, "m1", NodeState::Down, elected);
     assert!(is_between_millis(took, 26_800, 33_200), "twice the grace period: {took:?}");
-    let dead = node(lab.session.world(), "m1").map(|node| node.status.message);
+    let dead = node(lab.session.world(), "m1").map(|node| node.status.reason.message());
     assert_eq!(dead, Some("heartbeat failure for node in \"unknown\" state"));
 }
 

@@ -2,6 +2,7 @@
 
 mod addresses;
 mod assessment;
+mod causes;
 mod chains;
 mod claims;
 mod classroom;

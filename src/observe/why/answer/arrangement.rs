@@ -2,21 +2,17 @@
 
 use super::{group, query, release};
 use crate::engine::Time;
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use crate::observe::faults::{ActiveFault, FaultId};
 use crate::observe::why::assessment::part::Part;
 use crate::observe::why::assessment::{Assessment, Entry};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::{Explanation, Line};
-use crate::observe::why::base::finding::{
-    Alternative, Finding, Level, Severity, argument, message_id, shortened, some_of,
-};
+use crate::observe::why::base::finding::{Alternative, Finding, Level, Severity, message_id, shortened, some_of};
 use crate::observe::why::base::partition;
 use crate::observe::why::chain::cluster::election::several_leaders;
-use crate::observe::why::rules::advice::caution;
-use crate::observe::why::rules::advice::change;
-use crate::observe::why::rules::cluster::forced;
-use crate::observe::why::rules::cluster::membership;
+use crate::observe::why::rules::advice::{caution, change};
+use crate::observe::why::rules::cluster::{forced, membership};
 use crate::observe::why::rules::services::stack;
 use crate::observe::why::trials::forecast::Forecast;
 use crate::observe::why::trials::plan;
@@ -80,7 +76,7 @@ impl Answer<'_> {
         let Advised { mut finding, mut others, forecast, .. } = self.tried(first);
         others.extend(findings);
         let quoted = path.to_string();
-        finding.reversed.retain(|own| argument(own, "command").is_none_or(|line| !quoted.contains(&line.to_string())));
+        finding.reversed.retain(|own| own.argument("command").is_none_or(|line| !quoted.contains(&line.to_string())));
         let path = path.lines.iter().filter(|line| **line != Line::Blank).cloned().collect();
         self.with_others(finding.lines([Line::Indented(path)]), others, &forecast)
     }
@@ -156,7 +152,7 @@ fn with_notes_merged(findings: Vec<Finding>) -> Vec<Finding> {
     let mut others: BTreeMap<usize, Vec<Text>> = BTreeMap::new();
     for note in findings {
         if note.severity == Severity::Note
-            && let Some(service) = argument(&note.cause, "service").or(argument(&note.cause, "task"))
+            && let Some(service) = note.cause.argument("service").or(note.cause.argument("task"))
         {
             let (first, owner) = first_of_kind.entry(message_id(&note.cause)).or_insert((kept.len(), service.clone()));
             if owner != service {
@@ -294,7 +290,7 @@ fn first_chain(lines: &[Line]) -> impl Iterator<Item = &Line> + Clone {
 fn root(lines: &[Line]) -> Option<(Text, Time)> {
     let root = first_chain(lines).filter(|line| matches!(line, Line::Link { .. })).last();
     let Some(Line::Link { at, text }) = root else { return None };
-    let event = argument(text, "event").filter(|_| message_id(text) == "why_because").unwrap_or(text);
+    let event = text.argument("event").filter(|_| message_id(text) == id::why_because).unwrap_or(text);
     (*at >= Time::ZERO).then(|| (with_ended_fault(with_short_command(event), lines), *at))
 }
 
@@ -305,7 +301,7 @@ fn with_ended_fault(event: Text, lines: &[Line]) -> Text {
         return event;
     }
     let cleared = first_chain(lines).filter_map(|line| match line {
-        Line::Aside { text, .. } if message_id(text) == "why_cleared_fault" => argument(text, "command"),
+        Line::Aside { text, .. } if message_id(text) == id::why_cleared_fault => text.argument("command"),
         _ => None,
     });
     match repair_command(&event).zip(cleared.last()) {
@@ -317,7 +313,7 @@ fn with_ended_fault(event: Text, lines: &[Line]) -> Text {
 /// The command of the repair that a text reports, at any depth.
 fn repair_command(text: &Text) -> Option<&Text> {
     match text {
-        Text::Message("why_repair", _) => argument(text, "command"),
+        Text::Message(id::why_repair, _) => text.argument("command"),
         Text::Message(_, arguments) => arguments.iter().find_map(|(_, value)| repair_command(value)),
         Text::Joined(parts, _) => parts.iter().find_map(repair_command),
         _ => None,
@@ -331,12 +327,12 @@ fn with_short_command(text: &Text) -> Text {
         "command" => (*name, shortened(&value.to_string(), MAX_COMMAND).into()),
         _ => (*name, with_short_command(value)),
     };
-    Text::Message(id, arguments.iter().map(shorten).collect())
+    Text::Message(*id, arguments.iter().map(shorten).collect())
 }
 
 fn is_wait(line: &Line) -> bool {
     let Line::Aside { text, .. } = line else { return false };
-    matches!(message_id(text), "why_pending_first" | "why_pending_since")
+    matches!(message_id(text), id::why_pending_first | id::why_pending_since)
 }
 
 /// The answer if no rule applies: the subject's state, the ends of its chain of events, and the scheduler's table.
@@ -363,7 +359,7 @@ fn from_events(lines: &[Line]) -> Finding {
     });
     // What the replays found qualifies the root cause, so it is never left out.
     let starts_tail = |line: &Line| match line {
-        Line::Note(text) => matches!(message_id(text), "why_unsure" | "why_contributing_heading"),
+        Line::Note(text) => matches!(message_id(text), id::why_unsure | id::why_contributing_heading),
         other => matches!(other, Line::Heading(_)),
     };
     let tail = lines.iter().skip_while(|line| !starts_tail(line)).map(|line| match line {

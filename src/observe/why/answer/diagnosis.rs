@@ -5,12 +5,12 @@ pub(crate) use super::arrangement::{evidence_only, without_repair};
 
 use super::arrangement::{self, Answer};
 use super::{focused, overview};
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use crate::net::HostId;
 use crate::observe::why::assessment::Assessment;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::{Error, Explanation};
-use crate::observe::why::base::finding::{Finding, Severity, argument, message_id, some_of};
+use crate::observe::why::base::finding::{Finding, Severity, message_id, some_of};
 use crate::observe::why::base::focus;
 use crate::observe::why::base::question::Question;
 use crate::observe::why::chain::subject::Subject;
@@ -177,8 +177,8 @@ fn unknown_subject(name: &str, events: &Result<Explanation, Error>) -> Error {
         return Error(t!(answer_piped, name));
     }
     let Err(Error(error)) = events else { return Error(t!(answer_unknown_subject, name)) };
-    let lists_subjects = argument(error, "hint").is_some_and(|hint| message_id(hint) == "why_subject_hint");
-    Error(match argument(error, "kind") {
+    let lists_subjects = error.argument("hint").is_some_and(|hint| message_id(hint) == id::why_subject_hint);
+    Error(match error.argument("kind") {
         Some(kind) => t!(answer_no_rules, name, kind),
         None if lists_subjects => t!(answer_unknown_subject, name),
         None => error.clone(),

@@ -3,12 +3,12 @@
 use super::arrangement::Answer;
 use super::diagnosis::subject_findings;
 use super::overview;
-use crate::i18n::t;
+use crate::i18n::{id, t};
 use crate::observe::serving::{Request, failing_probe};
 use crate::observe::why::assessment::{self, Assessment, Tone};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::{Error, Explanation, Line};
-use crate::observe::why::base::finding::{Finding, Level, Severity, argument, message_id};
+use crate::observe::why::base::finding::{CHAIN_MESSAGES, Finding, Level, Severity, message_id};
 use crate::observe::why::base::focus::{Aspect, Subject};
 use crate::observe::why::chain::subject::Subject as Object;
 use crate::observe::why::rules::advice::change;
@@ -183,7 +183,7 @@ fn shortage(cx: &Context<'_>, service: &Service) -> Vec<Finding> {
 
 /// Adds why a service is down, if a finding ends at the fact that it is.
 fn with_callee(cx: &Context<'_>, mut finding: Finding) -> Finding {
-    let callee = argument(&finding.cause, "callee").and_then(|name| cx.service(&name.to_string()));
+    let callee = finding.cause.argument("callee").and_then(|name| cx.service(&name.to_string()));
     let Some(reason) = callee.and_then(|callee| service::reason(cx, callee)) else { return finding };
     finding.evidence.insert(0, Line::Detail(reason.summary()));
     finding
@@ -220,7 +220,7 @@ fn of_name(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Vec<Finding
     findings.append(&mut faults);
     if let Some(first) = findings.iter().position(update::is_stall) {
         let later = findings.split_off(first + 1);
-        findings.extend(later.into_iter().filter(|finding| !finding.is("cause_stalled")));
+        findings.extend(later.into_iter().filter(|finding| !finding.is(id::cause_stalled)));
     }
     // What a new task would get explains nothing while a fault keeps it from starting.
     if cx.focus.asks_about(Aspect::Files) {
@@ -249,7 +249,7 @@ fn of_host(cx: &Context<'_>, name: &str, mut faults: Vec<Finding>) -> Vec<Findin
 
 /// Whether a finding only says where a request ended, or that a task is on its way.
 fn is_symptom(finding: &Finding) -> bool {
-    finding.is("cause_last_hop") || message_id(&finding.cause).starts_with("why_")
+    finding.is(id::cause_last_hop) || message_id(&finding.cause).is_in(CHAIN_MESSAGES)
 }
 
 /// Adds why the service that should have answered lacks replicas. That leads if `finding` is only its symptom.

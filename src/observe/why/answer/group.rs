@@ -1,9 +1,9 @@
 //! Makes one finding, with one command, of the same fault on several hosts.
 
-use crate::i18n::Text;
+use crate::i18n::{Text, id};
 use crate::observe::why::assessment::{Assessment, Entry, Topic};
 use crate::observe::why::base::context::Context;
-use crate::observe::why::base::finding::{Level, argument, message_id};
+use crate::observe::why::base::finding::{Level, message_id};
 
 /// The entries that can join a group.
 pub(super) fn node_entries(assessment: &Assessment) -> Vec<&Entry> {
@@ -19,7 +19,7 @@ pub(super) fn with_other_hosts(cx: &Context<'_>, nodes: &[&Entry], entry: &Entry
     let finding = &mut group.finding;
     for other in nodes.iter().filter(|other| is_alike(entry, other)) {
         let Some(host) = cx.world.host_named(&other.subject) else { continue };
-        let names_hosts = finding.advice.as_ref().is_some_and(|advice| message_id(advice) == "next_data_first");
+        let names_hosts = finding.advice.as_ref().is_some_and(|advice| message_id(advice) == id::next_data_first);
         if entry.topic == Topic::Quorum && !cx.votes(cx.world.host(host)) && !names_hosts {
             // It spoke only of managers.
             finding.advice = None;
@@ -43,15 +43,15 @@ fn is_alike(first: &Entry, other: &Entry) -> bool {
     if !is_as_harmful || *cause == first.finding.cause {
         return false;
     }
-    if first.finding.is("cause_managers_off") {
-        return other.finding.is("cause_powered_off");
+    if first.finding.is(id::cause_managers_off) {
+        return other.finding.is(id::cause_powered_off);
     }
     // A rule may have named several hosts by itself.
-    let names_one_host = argument(&first.finding.cause, "node").is_some_and(|hosts| !hosts.to_string().contains(' '));
+    let names_one_host = first.finding.cause.argument("node").is_some_and(|hosts| !hosts.to_string().contains(' '));
     *id == message_id(cause)
         && names_one_host
-        && argument(cause, "node").is_some_and(|host| host.to_string() == other.subject)
-        && arguments.iter().all(|(name, value)| *name == "node" || argument(cause, name) == Some(value))
+        && cause.argument("node").is_some_and(|host| host.to_string() == other.subject)
+        && arguments.iter().all(|(name, value)| *name == "node" || cause.argument(name) == Some(value))
 }
 
 /// Writes `boot w1; boot w2` as `boot w1 w2`. Only an answer does, because the search compares single commands.

@@ -3,7 +3,7 @@
 use super::arrangement::{also_found, list, prefixed, three_parts, with_remarks, with_repair};
 use super::group;
 use super::layout::WIDTH;
-use crate::i18n::{Locale, Text, t};
+use crate::i18n::{Locale, Text, id, t};
 use crate::observe::faults::FaultKind;
 use crate::observe::why::assessment::part::Part;
 use crate::observe::why::assessment::{Assessment, Entry, Tone, Topic, Verdict};
@@ -80,7 +80,7 @@ fn with_causes(cx: &Context<'_>, assessment: &Assessment, mut out: Explanation, 
     }
     let mut rest = Explanation::default();
     // Total loss can also split the network, and the pictures then show sides.
-    if let Some(partition) = cx.partition().filter(|_| finding.is("cause_dead_link")) {
+    if let Some(partition) = cx.partition().filter(|_| finding.is(id::cause_dead_link)) {
         rest.note(partition.sides.clone());
     }
     also_found(cx, &mut rest, &finding, others, MAX_OTHERS);
@@ -146,9 +146,9 @@ fn with_finding(
     finding.evidence.clear();
     finding.reversed.clear();
     // The sides say who is unreachable, and the verdict counts the managers.
-    let only_names_host = finding.lead.as_ref().is_some_and(|lead| message_id(lead) == "cause_task_on_node");
+    let only_names_host = finding.lead.as_ref().is_some_and(|lead| message_id(lead) == id::cause_task_on_node);
     let is_about_hosts = only_names_host || matches!(entry.topic, Topic::Quorum | Topic::Node);
-    if finding.is("cause_partition") && is_about_hosts && cx.leader.is_some() {
+    if finding.is(id::cause_partition) && is_about_hosts && cx.leader.is_some() {
         finding.lead = None;
     }
     has_more |= finding.alternative.take_if(|alternative| only_looks(cx, alternative)).is_some();
@@ -180,7 +180,7 @@ fn only_looks(cx: &Context<'_>, alternative: &Alternative) -> bool {
 /// The rows of an answer apart from its warnings. The longest language counts, so that all state the same facts.
 fn rows(answer: &Explanation) -> usize {
     let mut answer = answer.clone();
-    answer.lines.retain(|line| !matches!(line, Line::Detail(text) if message_id(text) == "answer_warning"));
+    answer.lines.retain(|line| !matches!(line, Line::Detail(text) if message_id(text) == id::answer_warning));
     let texts = Locale::all().map(|locale| answer.render(locale));
     texts.map(|text| text.lines().map(|line| line.width().div_ceil(WIDTH)).sum()).max().unwrap_or(0)
 }
@@ -191,10 +191,10 @@ fn other_causes(cx: &Context<'_>, assessment: &Assessment, advised: &Advised) ->
     let entries = assessment.ranked.iter().filter(|entry| {
         let has_command = advised.others.iter().any(|other| other.has_cause_of(&entry.finding));
         let is_cause = entry.level >= Level::AtRisk
-            && !entry.finding.is("cause_last_hop")
+            && !entry.finding.is(id::cause_last_hop)
             && (has_command || !advised.has_effect(entry));
         // Nothing else would mention that service, because it does no harm.
-        is_cause || entry.finding.is("cause_awaits_replica")
+        is_cause || entry.finding.is(id::cause_awaits_replica)
     });
     let nodes = group::node_entries(assessment);
     let groups = entries.map(|entry| group::with_other_hosts(cx, &nodes, entry));

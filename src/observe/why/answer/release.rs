@@ -4,11 +4,11 @@
 //! The error of a release that has not failed yet comes from the trials. It then replaces a finding that only describes
 //! the present step of the update.
 
-use crate::i18n::{Text, t};
+use crate::i18n::{MessageId, Text, id, t};
 use crate::observe::release::{Release, ReleaseState};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::Line;
-use crate::observe::why::base::finding::{Finding, Level, argument, message_id, some_of};
+use crate::observe::why::base::finding::{Finding, Level, message_id, some_of};
 use crate::observe::why::rules::advice::change;
 use crate::observe::why::rules::services::unarrived::{error, is_update, unarrived};
 use crate::observe::why::rules::services::update;
@@ -20,14 +20,14 @@ use crate::swarm::world::edits::Edited;
 const MAX_ERRORS: usize = 3;
 
 /// The leads and causes which say that a release has not arrived.
-const STATUSES: [&str; 7] = [
-    "cause_rollback_paused_by",
-    "cause_rollback_to_failed",
-    "cause_rolled_back",
-    "cause_under_way",
-    "cause_update_paused",
-    "cause_update_paused_by",
-    "cause_update_paused_by_exit",
+const STATUSES: [MessageId; 7] = [
+    id::cause_rollback_paused_by,
+    id::cause_rollback_to_failed,
+    id::cause_rolled_back,
+    id::cause_under_way,
+    id::cause_update_paused,
+    id::cause_update_paused_by,
+    id::cause_update_paused_by_exit,
 ];
 
 /// "The update of web", with its new image or else the settings that it changes.
@@ -50,7 +50,7 @@ fn title(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Text {
 
 /// Whether a message has a service, or one of its tasks, as an argument.
 fn names(text: &Text, service: &str) -> bool {
-    let values = ["name", "service", "task"].into_iter().filter_map(|key| argument(text, key));
+    let values = ["name", "service", "task"].into_iter().filter_map(|key| text.argument(key));
     values.map(Text::to_string).any(|value| value == service || value.starts_with(&format!("{service}.")))
 }
 
@@ -62,7 +62,7 @@ fn has_error(finding: &Finding, service: &str, error: &Text) -> bool {
 fn is_error(text: &Text, service: &str, error: &Text) -> bool {
     match text {
         Text::Joined(parts, _) => parts.iter().any(|part| is_error(part, service, error)),
-        _ if message_id(error) == "answer_sentence" => text == error,
+        _ if message_id(error) == id::answer_sentence => text == error,
         _ => message_id(text) == message_id(error) && names(text, service) == names(error, service),
     }
 }
@@ -101,7 +101,7 @@ pub(super) fn mention(
             }
             continue;
         }
-        if shown().any(|own| own.is("cause_update_paused_by_exit") && names(&own.cause, name)) {
+        if shown().any(|own| own.is(id::cause_update_paused_by_exit) && names(&own.cause, name)) {
             continue;
         }
         if error.is_some() || release.state().has_failed() {

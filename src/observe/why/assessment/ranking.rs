@@ -2,13 +2,14 @@
 
 use super::status::{ServiceStatus, Serving};
 use super::{Entry, Topic};
+use crate::i18n::{MessageId, id};
 use crate::observe::faults::{FaultId, FaultKind};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Level, Severity, message_id};
 use std::collections::BTreeSet;
 
 /// The causes that only say where a request ended, as it may between two crashes.
-const SYMPTOMS: [&str; 3] = ["cause_last_hop", "cause_no_listener", "cause_no_listener_unchecked"];
+const SYMPTOMS: [MessageId; 3] = [id::cause_last_hop, id::cause_no_listener, id::cause_no_listener_unchecked];
 
 /// The entries with distinct causes: what fails requests, and then the most harmful. `probed` explain the failed probes.
 pub(super) fn rank(cx: &Context<'_>, entries: &[Entry], probed: &[Entry], statuses: &[ServiceStatus]) -> Vec<Entry> {
@@ -16,7 +17,7 @@ pub(super) fn rank(cx: &Context<'_>, entries: &[Entry], probed: &[Entry], status
     ranked.sort_by_key(|entry| entry.rank());
     let Some(&(mut first)) = ranked.first() else { return Vec::new() };
     // Data that is gone stays gone. It is stated first anyway, and must not take the place of a fault that has a repair.
-    if first.finding.is("cause_data_lost") {
+    if first.finding.is(id::cause_data_lost) {
         let mut others = ranked.iter().filter(|entry| entry.subject != first.subject && !entry.finding.is_data_loss);
         first = others.find(|entry| entry.level >= Level::AtRisk || entry.is_attempt()).unwrap_or(&first);
     }
@@ -36,7 +37,7 @@ pub(super) fn rank(cx: &Context<'_>, entries: &[Entry], probed: &[Entry], status
 /// Whether a fault has left a database without its data. Clients suffer from that, and its repair ends the fault too.
 fn strands_data(fault: &Finding, effect: &Finding) -> bool {
     let Some((start, _)) = effect.command.as_ref().and_then(|line| line.split_once("; ")) else { return false };
-    let is_about_data = effect.is("cause_volume_left_behind") || effect.is("cause_folder_left_behind");
+    let is_about_data = effect.is(id::cause_volume_left_behind) || effect.is(id::cause_folder_left_behind);
     is_about_data && fault.command.as_deref() == Some(start)
 }
 

@@ -1,7 +1,7 @@
 //! The output of `why` as data: messages that have not been localised or wrapped yet, and the facts that they state.
 
 use crate::engine::Time;
-use crate::i18n::{Locale, Text, ToText, t};
+use crate::i18n::{Family, Locale, MessageId, Text, ToText, t};
 
 /// The output of `why`. `Display` renders it in English.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -67,6 +67,7 @@ impl Line {
 
     fn facts(&self) -> Vec<Fact> {
         let fact = |kind, texts: &[Text]| Fact {
+            id: MessageId::default(),
             kind,
             at: self.time(),
             arguments: texts.iter().filter(|_| kind == "row").map(|cell| ("cell", cell.to_string())).collect(),
@@ -154,6 +155,7 @@ pub struct Fact {
     /// The kind of line, or a message id from `locales/en` without its `why_` prefix: `because`, `fault`, `command`.
     /// Ids may change between releases.
     pub kind: &'static str,
+    id: MessageId,
     /// The time of a `link` or an `aside`.
     pub at: Option<Time>,
     /// The message's arguments by name, in English. A `row` has one `cell` per column.
@@ -163,10 +165,15 @@ pub struct Fact {
 }
 
 impl Fact {
+    /// Whether it is this message.
+    pub(crate) fn is(&self, id: MessageId) -> bool {
+        self.id == id
+    }
+
     /// The ids of the causes that it states, the root last.
-    pub(crate) fn cause_ids(&self) -> Vec<&'static str> {
-        if self.kind.starts_with("cause_") {
-            return vec![self.kind];
+    pub(crate) fn cause_ids(&self) -> Vec<MessageId> {
+        if self.id.is_in(const { Family::new("cause_") }) {
+            return vec![self.id];
         }
         self.parts.iter().flat_map(Self::cause_ids).collect()
     }
@@ -174,7 +181,8 @@ impl Fact {
     fn of(text: &Text) -> Vec<Self> {
         match text {
             Text::Message(id, values) => vec![Self {
-                kind: id.strip_prefix("why_").unwrap_or(id),
+                kind: id.as_str().strip_prefix("why_").unwrap_or(id.as_str()),
+                id: *id,
                 at: None,
                 arguments: values.iter().map(|(name, value)| (*name, value.to_string())).collect(),
                 parts: values.iter().flat_map(|(_, value)| Self::of(value)).collect(),

@@ -3,7 +3,7 @@
 use super::context::Context;
 use super::explanation::Line;
 use crate::engine::{Duration, Time};
-use crate::i18n::{Text, t};
+use crate::i18n::{Family, MessageId, Text, id, t};
 use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
 use crate::swarm::object::Service;
 use std::collections::BTreeSet;
@@ -209,7 +209,7 @@ impl Finding {
 
     /// Whether it rests on a guess about an image.
     pub(in crate::observe::why) fn is_guess(&self) -> bool {
-        self.is("cause_guessed_port") || self.is("cause_port_not_exposed")
+        self.is(id::cause_guessed_port) || self.is(id::cause_port_not_exposed)
     }
 
     /// Whether its command ends a fault or restores the quorum. No other repair can take the place of that.
@@ -218,7 +218,7 @@ impl Finding {
     }
 
     /// Whether its cause is this message.
-    pub(in crate::observe::why) fn is(&self, id: &str) -> bool {
+    pub(in crate::observe::why) fn is(&self, id: MessageId) -> bool {
         message_id(&self.cause) == id
     }
 
@@ -291,9 +291,9 @@ impl Finding {
 /// The cause of a finding, for all its hosts.
 fn cause_for_all_hosts(finding: &Finding) -> Text {
     let others = finding.other_hosts.iter().map(|(name, _)| name.clone());
-    match argument(&finding.cause, "node") {
+    match finding.cause.argument("node") {
         _ if finding.other_hosts.is_empty() => finding.cause.clone(),
-        Some(first) if finding.is("cause_powered_off") => {
+        Some(first) if finding.is(id::cause_powered_off) => {
             t!(cause_hosts_off, nodes = some_of(std::iter::once(first.to_string()).chain(others)))
         }
         _ => Text::join([&finding.cause, &t!(answer_same_on_hosts, nodes = some_of(others))], " "),
@@ -311,15 +311,12 @@ pub(in crate::observe::why) fn shortened(text: &str, limit: usize) -> String {
 }
 
 /// The id of a message.
-pub(in crate::observe::why) fn message_id(text: &Text) -> &'static str {
-    if let Text::Message(id, _) = text { id } else { "" }
+pub(in crate::observe::why) fn message_id(text: &Text) -> MessageId {
+    if let Text::Message(id, _) = text { *id } else { MessageId::default() }
 }
 
-/// An argument of a message.
-pub(in crate::observe::why) fn argument<'t>(text: &'t Text, name: &str) -> Option<&'t Text> {
-    let Text::Message(_, arguments) = text else { return None };
-    arguments.iter().find(|(other, _)| *other == name).map(|(_, value)| value)
-}
+/// The sentences of the chain of events, which a finding borrows if no rule has a better one.
+pub(in crate::observe::why) const CHAIN_MESSAGES: Family = Family::new("why_");
 
 /// Asks [`Finding::has_cause_of`] of many findings at once.
 #[derive(Default)]

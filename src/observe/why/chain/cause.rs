@@ -448,12 +448,13 @@ impl History<'_> {
     }
 
     fn cause_of_service(&self, at: usize) -> Option<usize> {
-        let TraceEvent::Service { name, created, spec_changed, update, .. } = self.event_at(at) else { return None };
-        // "update paused due to failure or early termination of task ID"
-        let failed = update.as_ref().and_then(|(_, message)| message.rsplit_once(" task ")).and_then(|(_, wanted)| {
+        let TraceEvent::Service { name, created, spec_changed, update, failures, .. } = self.event_at(at) else {
+            return None;
+        };
+        let failed = failures.and_then(|failures| {
             self.before(at, |event| {
                 matches!(event, TraceEvent::Task { id, state, from: Some((before, _)), .. }
-                    if state.is_terminal() && !before.is_terminal() && id.text() == wanted)
+                    if state.is_terminal() && !before.is_terminal() && *id == failures.task)
             })
         });
         if failed.is_some() {

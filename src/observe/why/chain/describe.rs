@@ -12,10 +12,10 @@ use crate::observe::events::{TaskEvent, describe, service_spec, task_reason};
 use crate::observe::why::base::explanation::state_name;
 use crate::observe::why::base::history::History;
 use crate::observe::words::{docker_name, docker_name_of};
-use crate::swarm::object::{NodeState, Task, TaskKey, TaskState, UpdateFailures, UpdateState};
+use crate::swarm::object::{NodeState, StatusReason, Task, TaskKey, TaskState, UpdateFailures, UpdateState};
 use crate::swarm::store::{ChangeReason, Decision};
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, FaultRole};
+use crate::swarm::world::{Fault, FaultRole, LabelOwner, NodeChange, NodeChanges};
 
 impl History<'_> {
     /// Describes the record at `at`, with its reason.
@@ -46,13 +46,13 @@ impl History<'_> {
                     because(t!(why_node_ready, node = name), t!(why_node_flapped))
                 }
             }
-            TraceEvent::Node { name, state: NodeState::Down, message: "heartbeat failure", .. } => {
+            TraceEvent::Node { name, state: NodeState::Down, reason: StatusReason::MissedHeartbeats, .. } => {
                 because(t!(why_node_down, node = name), t!(why_heartbeat_timeout))
             }
-            TraceEvent::Node { name, state: NodeState::Down, message, .. } if message.contains("unknown") => {
+            TraceEvent::Node { name, state: NodeState::Down, reason: StatusReason::NotRegistered, .. } => {
                 because(t!(why_node_down, node = name), t!(why_registration_timeout))
             }
-            TraceEvent::Node { name, state: NodeState::Unknown, message, .. } if message.contains("leadership") => {
+            TraceEvent::Node { name, state: NodeState::Unknown, reason: StatusReason::LeaderChanged, .. } => {
                 because(t!(why_node_unknown, node = name), t!(why_not_registered))
             }
             TraceEvent::Node { name, state: NodeState::Ready, .. } => {
@@ -149,7 +149,7 @@ impl History<'_> {
                     UpdateState::RollbackCompleted => return (t!(why_rollback_completed, service, message), None),
                 };
                 let reason = match failures {
-                    Some(UpdateFailures { failed, slots, tolerated }) => {
+                    Some(UpdateFailures { failed, slots, tolerated, .. }) => {
                         t!(why_failure_ratio, message, failed, slots, tolerated)
                     }
                     None => message.to_text(),
@@ -378,15 +378,15 @@ fn without_id(container: &str) -> &str {
     container.rsplit_once('.').map_or(container, |(task, _)| task)
 }
 
-/// Decodes the `change` field of a node record, whose format is part of the JSON trace: `label zone=east, no label disk`.
-fn node_change(change: &str) -> Text {
-    let parts = change.split(", ").map(|part| match (part.strip_prefix("role "), part.split_once("label ")) {
-        (Some(role), _) => t!(why_role_set, role),
-        (_, Some(("", label))) => t!(why_label_set, label),
-        (_, Some(("no ", label))) => t!(why_label_removed, label),
-        (_, Some(("engine ", label))) => t!(why_engine_label_set, label),
-        (_, Some(("no engine ", label))) => t!(why_engine_label_removed, label),
-        _ => part.to_text(),
+fn node_change(changes: &NodeChanges) -> Text {
+    let parts = changes.iter().map(|change| match change {
+        NodeChange::Role(role) => t!(why_role_set, role = role.as_str()),
+        NodeChange::Label { owner, key, value } => match (owner, value) {
+            (LabelOwner::Node, Some(value)) => t!(why_label_set, label = format!("{key}={value}")),
+            (LabelOwner::Node, None) => t!(why_label_removed, label = key),
+            (LabelOwner::Engine, Some(value)) => t!(why_engine_label_set, label = format!("{key}={value}")),
+            (LabelOwner::Engine, None) => t!(why_engine_label_removed, label = key),
+        },
     });
     Text::join(parts, ", ")
 }

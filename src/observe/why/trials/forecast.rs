@@ -1,6 +1,6 @@
 //! What copies of the lab show about an update that is under way: whether it will fail or stall, and why.
 
-use crate::i18n::Text;
+use crate::i18n::{Text, id};
 use crate::observe::release::ReleaseState;
 use crate::observe::why::assessment::Assessment;
 use crate::observe::why::assessment::part::{Part, Parts};
@@ -87,6 +87,6 @@ fn is_own_error(finding: &Finding) -> bool {
     finding.severity == Severity::Error
         && finding.level != Some(Level::Changing)
         && finding.faults.is_empty()
-        && !finding.is("cause_last_hop")
-        && !finding.is("cause_stalled")
+        && !finding.is(id::cause_last_hop)
+        && !finding.is(id::cause_stalled)
 }

@@ -18,7 +18,7 @@ use crate::observe::why::assessment::part::{Part, Parts};
 use crate::observe::why::assessment::status::Serving;
 use crate::observe::why::assessment::{Assessment, Entry, Tone};
 use crate::observe::why::base::context::Context;
-use crate::observe::why::base::finding::{Alternative, Finding, Level, argument};
+use crate::observe::why::base::finding::{Alternative, Finding, Level};
 use crate::observe::why::rules::advice::change::{self, DataAccess};
 use crate::observe::why::rules::services::update;
 use crate::swarm::world::FaultRole;
@@ -276,7 +276,7 @@ fn with_plan(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, advised: Advi
     // A partial repair may concern another problem than the finding's.
     if left.is_empty() {
         finding.reversed = edits.iter().filter_map(|edit| change::evidence(cx, edit)).collect();
-        finding.reversed.dedup_by(|one, other| argument(one, "command") == argument(other, "command"));
+        finding.reversed.dedup_by(|one, other| one.argument("command") == other.argument("command"));
     }
     let mut cautions = Vec::new();
     // A copy cannot show whether an older server still reads the data.

@@ -346,7 +346,7 @@ impl Daemon<'_> {
     fn state(&self, container: &Container, health: Option<&Health>) -> crate::swarm::api::ContainerState {
         let (status, code) = match container.state {
             ContainerState::Created | ContainerState::Starting => {
-                ("created", container.error.as_deref().map_or(0, start_exit_code))
+                ("created", container.error.as_ref().map_or(0, |error| start_exit_code(&error.message)))
             }
             ContainerState::Running { .. } if container.paused.is_some() => ("paused", 0),
             ContainerState::Running { .. } => ("running", 0),
@@ -367,7 +367,7 @@ impl Daemon<'_> {
             dead: false,
             pid: if container.runs() { container.pid() } else { 0 },
             exit_code: i64::from(code),
-            error: container.error.as_deref().unwrap_or_default().to_owned(),
+            error: container.error.as_ref().map(|error| error.message.clone()).unwrap_or_default(),
             started_at: format_time(container.started_stamp),
             finished_at: format_time(finished),
             health: health.map(|health| ContainerHealth {

@@ -135,10 +135,10 @@ impl Engine {
         let (argv, first) = (&words[skipped..], words.first().map_or("", String::as_str));
         let name = argv.first().map_or("", String::as_str);
         let error = if unchanged { None } else { executable::verify(current, &self.paths, first).err() };
-        let error = error.or_else(|| Some(ExecError::Refused(program.missing.take()?.to_string())));
+        let error = error.or_else(|| program.missing.take().map(ExecError::Refused));
         program.missing = None;
         match error.map(|error| if current.spec().init == Some(true) { error.under_init(first) } else { error }) {
-            Some(ExecError::Refused(reason)) => (program.missing, launch) = (Some(reason.into()), Launch::Waits),
+            Some(ExecError::Refused(failure)) => (program.missing, launch) = (Some(failure), Launch::Waits),
             Some(ExecError::Exits(message, status)) => launch = program.fail(message, status),
             None => {}
         }

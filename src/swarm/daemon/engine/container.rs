@@ -6,7 +6,9 @@ use super::access_log::AccessLogEntry;
 use super::command::Runtime;
 use super::process::ProcessExit;
 use crate::engine::{Duration, EventId, Time};
-use crate::swarm::api::{ContainerCreate, ContainerSpec, EndpointRequest, Labels, LogLine, PortRequest, Resources};
+use crate::swarm::api::{
+    ApiError, ContainerCreate, ContainerSpec, EndpointRequest, Labels, LogLine, PortRequest, Resources,
+};
 use crate::swarm::daemon::accounts::User;
 use crate::swarm::daemon::health::Health;
 use crate::swarm::daemon::image::{Contents, ImageBehaviour};
@@ -66,7 +68,7 @@ pub struct Container {
     /// Whether the last exit was caused by the OOM killer.
     pub oom_killed: bool,
     /// The error from the last failed start.
-    pub error: Option<Arc<str>>,
+    pub error: Option<Arc<ApiError>>,
     /// Health state, once a container with a health check has started.
     pub health: Option<Box<Health>>,
     /// The swarm node ID, used in the container's Swarm labels.

@@ -46,7 +46,7 @@ impl Engine {
         } else {
             format!("{}: bind: Address already in use", argv.first().map_or("", |program| basename(program)))
         };
-        self.server_load_failed(id, LoadError::Fatal(message), true, cx, out);
+        self.server_load_failed(id, LoadError::Fatal(message.into()), true, cx, out);
     }
 
     /// Whether `container` is on the host's network, where another container listens on the TCP port or publishes it.

@@ -5,7 +5,7 @@
 
 use super::{Container, Engine, EngineContext, EngineEvent, EngineOutbox, EventSubject, Owner, events::EventNetwork};
 use crate::net::DEFAULT_MTU;
-use crate::swarm::api::{ApiError, PortRequest};
+use crate::swarm::api::{ApiError, ErrorCause, PortRequest};
 use crate::swarm::daemon::bridge::{BRIDGE, GATEWAY_BRIDGE, Lease};
 use crate::swarm::network::SandboxEvent;
 use crate::swarm::network::interface::Interface;
@@ -192,11 +192,13 @@ impl Engine {
                     let (number, protocol) = (port.published, &port.protocol);
                     let reason =
                         format!("failed to bind host port {address}:{number}/{protocol}: address already in use");
-                    return Err(port_bind_error(&name, id, cx, &reason));
+                    return Err(port_bind_error(&name, id, cx, &reason).because(ErrorCause::PortInUse(number)));
                 } else if taken.contains(&(port.protocol.clone(), port.published)) {
                     let address = if port.address.is_empty() { "0.0.0.0" } else { &port.address };
                     let reason = format!("Bind for {address}:{} failed: port is already allocated", port.published);
-                    return Err(port_bind_error(&name, id, cx, &reason));
+                    return Err(
+                        port_bind_error(&name, id, cx, &reason).because(ErrorCause::PortAllocated(port.published))
+                    );
                 }
                 taken.insert((port.protocol.clone(), port.published));
             }
@@ -209,8 +211,8 @@ impl Engine {
                 && task.is_none()
             {
                 self.bridges.release(id);
-                let text = format!("failed to set up container networking: {}", error.message);
-                return Err(ApiError::new(error.status, text));
+                let status = error.status;
+                return Err(error.wrapped(status, "failed to set up container networking"));
             }
         }
         if let Some(container) = self.containers.get_mut(&id) {

@@ -122,7 +122,7 @@ impl<'a> ProxyFiles<'a> {
                 || (self.container.script && !self.under(TEMPLATE_DIR).is_empty())
         };
         match result {
-            Err(LoadError::Fatal(error)) if is_uncertain() => Err(LoadError::NotUnderstood(error.into())),
+            Err(LoadError::Fatal(error)) if is_uncertain() => Err(LoadError::NotUnderstood(error.message.into())),
             result => result,
         }
     }
@@ -351,7 +351,7 @@ impl Engine {
     ) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         let message = match error {
-            LoadError::Fatal(message) => message,
+            LoadError::Fatal(error) => error.message,
             LoadError::NotUnderstood(reason) => {
                 container.runtime.proxy = None;
                 return self.assumptions.push(container.not_forwarding(&reason));

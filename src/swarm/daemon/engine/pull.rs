@@ -68,7 +68,8 @@ impl Engine {
 
     pub(super) fn prepare(&mut self, task: Arc<Task>, operation: u32, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
         if !self.provision.has_joined(&task) {
-            out.outcomes.push((task.key, operation, Outcome::Refused(POOL_OVERLAPS.into())));
+            let error = TaskError::new(POOL_OVERLAPS, ErrorCause::PoolOverlaps);
+            out.outcomes.push((task.key, operation, Outcome::Refused(error)));
             return;
         }
         let image = &*task.spec.image;
@@ -449,5 +450,5 @@ fn to_api_error(failure: &PullFailure, reference: &str) -> ApiError {
         Some(ConnectError::NotARegistry) | None => 404,
         Some(_) => 500,
     };
-    ApiError::new(status, failure.text(reference))
+    ApiError::new(status, failure.text(reference)).because(ErrorCause::Pull(failure.clone().into()))
 }

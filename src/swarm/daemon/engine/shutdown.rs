@@ -4,7 +4,6 @@
 
 use super::{Container, ContainerState, Engine, EngineContext, EngineOutbox, PendingOperation, exit_outcome};
 use crate::i18n::{Text, t};
-use crate::swarm::agent::Outcome;
 use crate::swarm::daemon::volumes::is_anonymous_name;
 use crate::swarm::object::{ContainerId, RestartCondition, Task, TaskKey};
 use std::collections::BTreeSet;
@@ -95,7 +94,7 @@ impl Engine {
                 return;
             }
             None => match self.removed_at_shutdown.remove(&task) {
-                Some(name) => Outcome::StartFailed(format!("No such container: {name}").into()),
+                Some(name) => super::no_container(&name),
                 // The container was removed outside Swarm. Docker reports this as a SIGKILL exit.
                 None => exit_outcome(137, false),
             },

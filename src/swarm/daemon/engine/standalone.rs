@@ -99,7 +99,7 @@ impl Engine {
         out: &mut EngineOutbox,
     ) {
         if let Some(container) = self.containers.get_mut(&id) {
-            container.error = Some(error.message.as_str().into());
+            container.error = Some(error.clone().into());
             // A container that has run before stays exited.
             container.state = match container.started_at {
                 Some(_) => ContainerState::Exited { code: start_exit_code(&error.message), at: cx.now },
@@ -197,7 +197,10 @@ impl Engine {
     fn abandon_restart(&mut self, id: ContainerId) {
         self.reattaching.remove(&id);
         let Some(container) = self.containers.get_mut(&id) else { return };
-        container.error = container.runtime.overlay.map(|network| AttachCall::restart_error(&network.text()).into());
+        container.error = container
+            .runtime
+            .overlay
+            .map(|network| ApiError::new(500, AttachCall::restart_error(&network.text())).into());
         if let Some(standalone) = container.standalone_mut() {
             standalone.again = None;
         }

@@ -205,6 +205,9 @@ impl<'a> Step<'a, '_> {
     }
 
     fn finish(&mut self, pid: Pid, result: &CommandOutput) {
+        if result.is_unmodelled {
+            self.note_unmodelled();
+        }
         for line in result.err.split_inclusive('\n') {
             if line.starts_with(NOTICE) {
                 self.notice(line.to_owned().into());
@@ -487,7 +490,7 @@ impl<'a> Step<'a, '_> {
             return Err(CommandOutput::default());
         }
         if self.exec.role != Role::Main {
-            return Err(CommandOutput::notice(126, &t!(container_program_not_modelled, program)));
+            return Err(CommandOutput::unmodelled(126, &t!(container_program_not_modelled, program)));
         }
         if self.machine.files.cx.engine.rules.containers_keep_cr
             && let Some(name) = exec.argv.last().and_then(|word| word.strip_suffix('\r'))

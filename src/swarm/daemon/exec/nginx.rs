@@ -31,7 +31,7 @@ impl Step<'_, '_> {
         Some(match loaded {
             Err(LoadError::Fatal(error)) => {
                 let summary = if tests { test_result("failed") } else { String::new() };
-                CommandOutput::failed(1, format!("nginx: [emerg] {error}\n{summary}"))
+                CommandOutput::failed(1, format!("nginx: [emerg] {}\n{summary}", error.message))
             }
             Err(LoadError::NotUnderstood(reason)) if tests => {
                 self.progress.assumptions.push(container.not_forwarding(&reason));

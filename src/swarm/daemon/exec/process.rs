@@ -2,15 +2,13 @@
 //!
 //! [`Process::step`] only reads its context and returns a [`Progress`], which the engine and the world then apply.
 
-use super::ExecContext;
-use super::NOTICE;
 use super::cycle::Detector;
 use super::files::{FileChanges, Files};
 use super::jobs::{Job, Work};
 use super::machine::Machine;
 use super::programs::is_shell;
 use super::stand_in::{Fidelity, StartUp};
-use super::start;
+use super::{ExecContext, NOTICE, start};
 use crate::engine::{Duration, Time};
 use crate::i18n::{Text, t};
 use crate::shell::limits::ITERATIONS;
@@ -267,6 +265,10 @@ impl Step<'_, '_> {
             match self.process.shell.run(&mut self.machine) {
                 Effect::Output { stream, text, .. } => self.progress.print(stream == Stream::Err, text),
                 Effect::Notice(text) => self.notice(text),
+                Effect::Unmodelled(text) => {
+                    self.note_unmodelled();
+                    self.notice(text);
+                }
                 Effect::Sleep { pid, duration } => {
                     let duration = duration.max(Duration::from_millis(1));
                     let wake = self.now.saturating_add(duration).max(self.throttle());
@@ -378,14 +380,15 @@ impl Step<'_, '_> {
         has_init && !matches!(signal, 17..=23 | 28)
     }
 
-    /// Reports something that is not modelled, on a stream that redirections cannot hide.
+    /// Notes that a command was skipped, so that the script may go on differently than on a real node.
+    pub(super) fn note_unmodelled(&mut self) {
+        self.process.unmodelled = true;
+        self.record_unsupported(Fidelity::SkippedCommand);
+    }
+
+    /// Prints a line from the simulator, on a stream that redirections cannot hide.
     pub fn notice(&mut self, text: Text) {
         let line = text.to_string();
-        // Syntax errors and limits arrive here too, and are real failures.
-        if line.contains("not modelled") {
-            self.process.unmodelled = true;
-            self.record_unsupported(Fidelity::SkippedCommand);
-        }
         let line = line.trim_end().trim_start_matches(NOTICE);
         self.progress.print(true, format!("{NOTICE}{line}\n"));
         if self.exec.role == Role::Main || self.exec.request.detach {

@@ -3,11 +3,10 @@
 use super::machine::Machine;
 use super::programs::ProgramLookup;
 use crate::shell::{self, Environment};
-use crate::swarm::api::ExecRequest;
+use crate::swarm::api::{ExecProblem, ExecRequest};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::official::{PATH, ROOT_DIRECTORIES};
-use crate::swarm::daemon::program::not_found;
 
 /// How the message begins when the runtime cannot start a command.
 pub(crate) const RUNTIME_ERROR: &str = "OCI runtime exec failed";
@@ -49,25 +48,25 @@ pub(super) fn start_error(machine: &mut Machine<'_>, request: &ExecRequest) -> O
     }
     let (name, dir) = (request.command.first().map_or("", String::as_str), &request.dir);
     let top = dir.split('/').nth(1).unwrap_or_default();
-    let reason = if !top.is_empty()
+    let refuse = |problem: ExecProblem| (problem.status(), problem.of(name).to_string());
+    let (status, reason) = if !top.is_empty()
         && !ROOT_DIRECTORIES.contains(&top)
         && !machine.files.is_folder(&shell::absolute("/", dir))
     {
-        format!("chdir to cwd (\"{dir}\") set in config.json failed: no such file or directory")
+        (127, format!("chdir to cwd (\"{dir}\") set in config.json failed: no such file or directory"))
     } else if name.starts_with('/') && machine.files.is_folder(&shell::absolute("/", name)) {
-        format!("exec: \"{name}\": is a directory: permission denied")
+        refuse(ExecProblem::Directory)
     } else if machine.find(name) == ProgramLookup::Missing {
-        not_found(name)
+        refuse(ExecProblem::NotFound)
     } else if name.starts_with('/')
         && machine
             .files
             .file(&shell::absolute("/", name))
             .is_some_and(|file| !machine.user.can_execute(&file) || machine.refuses_to_execute(name))
     {
-        format!("exec: \"{name}\": permission denied")
+        refuse(ExecProblem::NotExecutable)
     } else {
         return None;
     };
-    let status = if reason.ends_with("permission denied") { 126 } else { 127 };
     Some((status, false, format!("{RUNTIME_ERROR}: exec failed: unable to start container process: {reason}\n")))
 }

@@ -2,10 +2,9 @@
 
 use super::Provision;
 use crate::swarm::api::template::expand;
-use crate::swarm::api::{ContainerSpec, FileTarget, Labels};
+use crate::swarm::api::{ApiError, ContainerSpec, FileFailure, FileTarget, Labels};
 use crate::swarm::filesystem::withheld::WithheldFiles;
-use crate::swarm::object::StoredFile;
-use crate::swarm::object::{FileKey, FileKind, NodeDescription, Task};
+use crate::swarm::object::{FileKey, FileKind, NodeDescription, StoredFile, Task};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -15,7 +14,7 @@ pub(super) struct Expansion {
     pub spec: Option<Arc<ContainerSpec>>,
     pub files: Vec<(FileKey, Arc<[u8]>)>,
     /// Why the container cannot start.
-    pub error: Option<String>,
+    pub error: Option<ApiError>,
 }
 
 /// The kind, the ID and the target of each secret and config of a container.
@@ -58,7 +57,7 @@ impl Provision {
         self.expansions.get(&task.key)?.spec.clone()
     }
 
-    fn expansion(&self, spec: &ContainerSpec, context: &Value, reads: &WithheldFiles) -> Result<Expansion, String> {
+    fn expansion(&self, spec: &ContainerSpec, context: &Value, reads: &WithheldFiles) -> Result<Expansion, ApiError> {
         let text_of = |file: &StoredFile| {
             reads.note_read(&file.spec.data);
             String::from_utf8_lossy(&file.spec.data).into_owned()
@@ -88,10 +87,12 @@ impl Provision {
             };
             let (noun, id) = (file.kind.noun(), file.id);
             let text = text.map_err(|error| {
-                format!("unable to get {noun} from {noun} store: failed to expand templated {noun} {id}: {error}")
+                let failure = FileFailure { kind: file.kind, removed: None };
+                super::store_error(failure, &format!("failed to expand templated {noun} {id}: {error}"))
             })?;
             files.push((file.key, Arc::<[u8]>::from(text.into_bytes())));
         }
-        Ok(Expansion { spec: Some(expand::container_spec(spec, context)?.into()), files, error: None })
+        let spec = expand::container_spec(spec, context).map_err(|error| ApiError::new(500, error))?;
+        Ok(Expansion { spec: Some(spec.into()), files, error: None })
     }
 }

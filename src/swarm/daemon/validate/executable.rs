@@ -1,19 +1,19 @@
 //! Checks that the file which a container's command names can be executed, if the lab knows that file.
 
 use crate::shell::absolute;
-use crate::swarm::api::ExecRequest;
+use crate::swarm::api::{ExecFailure, ExecProblem, ExecRequest};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::exec::programs::ProgramLookup;
 use crate::swarm::daemon::exec::{environment, is_standard_utility, search_path};
 use crate::swarm::daemon::mounts::HostFileSystem;
 use crate::swarm::daemon::official::PATH;
-use crate::swarm::daemon::program::not_found;
 use crate::swarm::daemon::tree::File;
+use std::sync::Arc;
 
 /// Why a command does not run.
 pub(in crate::swarm::daemon) enum ExecError {
     /// runc refuses to start the container.
-    Refused(String),
+    Refused(Arc<ExecFailure>),
     /// The container starts, writes this message and exits with this status.
     Exits(String, i32),
 }
@@ -22,7 +22,7 @@ impl ExecError {
     /// With `--init`, runc starts the init process, which then fails to execute the command.
     pub fn under_init(self, name: &str) -> Self {
         let (reason, status) = match &self {
-            Self::Refused(message) if message.ends_with("permission denied") => ("Permission denied", 126),
+            Self::Refused(failure) if failure.problem != ExecProblem::NotFound => ("Permission denied", 126),
             _ => ("No such file or directory", 127),
         };
         Self::Exits(format!("[FATAL tini (7)] exec {name} failed: {reason}"), status)
@@ -43,20 +43,20 @@ pub(in crate::swarm::daemon) fn verify(
     disk: &HostFileSystem,
     name: &str,
 ) -> Result<(), ExecError> {
-    let refuse = |reason: &str| Err(ExecError::Refused(format!("exec: \"{name}\": {reason}")));
+    let refuse = |problem: ExecProblem| Err(ExecError::Refused(problem.of(name).into()));
     let file_at = |path: &str| container.file(&container.layer, disk, path);
     let can_execute = |file: &File| container.user().can_execute(file);
     let (path, file) = if name.contains('/') {
         let path = absolute(&environment(container, &ExecRequest::default()).dir, name);
         match file_at(&path) {
             Some(file) if can_execute(&file) => (name.to_owned(), file),
-            Some(_) => return refuse("permission denied"),
+            Some(_) => return refuse(ExecProblem::NotExecutable),
             None if container.mount_at(&path).is_some() => return Ok(()),
-            None if container.contents.has_file(&path) => return refuse("permission denied"),
+            None if container.contents.has_file(&path) => return refuse(ExecProblem::NotExecutable),
             None if container.contents.has_directory(&path) => {
-                return refuse("is a directory: permission denied");
+                return refuse(ExecProblem::Directory);
             }
-            None if container.contents.lacks_path(&path) => return Err(ExecError::Refused(not_found(name))),
+            None if container.contents.lacks_path(&path) => return refuse(ExecProblem::NotFound),
             None => return Ok(()),
         }
     } else if search_path(container) == PATH && !has_known_files(container) {
@@ -75,9 +75,9 @@ pub(in crate::swarm::daemon) fn verify(
         let files: Vec<(String, File)> = paths.filter_map(|path| file_at(&path).map(|file| (path, file))).collect();
         match files.iter().find(|(_, file)| can_execute(file)) {
             Some(found) => found.clone(),
-            None if is_hidden => return Err(ExecError::Refused(not_found(name))),
+            None if is_hidden => return refuse(ExecProblem::NotFound),
             None if files.is_empty() || container.contents.has_built_in_program(name) => return Ok(()),
-            None => return Err(ExecError::Refused(not_found(name))),
+            None => return refuse(ExecProblem::NotFound),
         }
     };
     let fail = |reason: &str| Err(ExecError::Exits(format!("exec {path}: {reason}"), 255));

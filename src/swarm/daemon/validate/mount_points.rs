@@ -3,10 +3,10 @@
 //!
 //! Source: recordings real-swarm/written/81 and 82.
 
-use super::Check;
+use super::{Check, runtime};
 use crate::engine::Time;
 use crate::i18n::{Text, t};
-use crate::swarm::api::MountRequest;
+use crate::swarm::api::{ApiError, MountFailure, MountRequest};
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::exec::BIND_MOUNTED_FILES;
@@ -78,23 +78,22 @@ impl<'a> RootFs<'a> {
         disk: &'a mut HostFileSystem,
         assumptions: &'a mut Vec<Text>,
         now: Time,
-    ) -> Check {
+    ) -> Result<(), ApiError> {
         if container.mounts.is_empty() && container.files.is_empty() {
             return Ok(());
         }
         let mut root = Self { container, disk, assumptions, now, mounted: Vec::new() };
         for request in root.requests() {
-            let Request { source, target, .. } = &request;
-            root.mount(&request)
-                .map_err(|reason| format!("error mounting \"{source}\" to rootfs at \"{target}\": {reason}"))?;
+            root.mount(&request)?;
             root.mounted.push(request);
         }
         let dir = normalize_path(&container.spec().dir);
-        match (root.outer(&dir), root.node(&dir)) {
-            (Some(_), Node::File) => Err(format!("mkdir {dir}: not a directory")),
-            (Some(outer), Node::Missing) if outer.is_read_only() => Err(format!("mkdir {dir}: read-only file system")),
-            _ => Ok(()),
-        }
+        let reason = match (root.outer(&dir), root.node(&dir)) {
+            (Some(_), Node::File) => "not a directory",
+            (Some(outer), Node::Missing) if outer.is_read_only() => "read-only file system",
+            _ => return Ok(()),
+        };
+        Err(runtime::init_error(&format!("mkdir {dir}: {reason}")).because(MountFailure::Other))
     }
 
     fn requests(&self) -> Vec<Request<'a>> {
@@ -179,12 +178,17 @@ impl<'a> RootFs<'a> {
         }
     }
 
-    fn mount(&mut self, request: &Request<'_>) -> Check {
+    fn mount(&mut self, request: &Request<'_>) -> Result<(), ApiError> {
         let Request { source, target, .. } = request;
+        let refuse = |reason: &str, failure: MountFailure| {
+            runtime::init_error(&format!("error mounting \"{source}\" to rootfs at \"{target}\": {reason}"))
+                .because(failure)
+        };
         if components(target).any(|path| path != target && self.node(path) == Node::File) {
-            return Err(format!(
+            let reason = format!(
                 "create mountpoint for {target} mount: lookup mountpoint target: securejoin.OpenInRoot {target}: openat2 {target}: not a directory"
-            ));
+            );
+            return Err(refuse(&reason, MountFailure::Other));
         }
         match (request.node, self.node(target)) {
             (Node::File, Node::Directory) | (Node::Directory, Node::File) => {
@@ -192,8 +196,12 @@ impl<'a> RootFs<'a> {
                     true => format!("MS_NOSUID|MS_NODEV|MS_NOEXEC, data=mode={:04o}", file_mode(target)),
                     false => "MS_BIND|MS_REC".to_owned(),
                 };
-                return Err(format!(
+                let reason = format!(
                     "mount src={source}, dst={target}, dstFd=/proc/thread-self/fd/11, flags={flags}: not a directory"
+                );
+                return Err(refuse(
+                    &reason,
+                    MountFailure::WrongType { source: source.clone(), target: target.clone() },
                 ));
             }
             (Node::File, Node::Placeholder) | (Node::Placeholder, Node::File) => {
@@ -202,7 +210,9 @@ impl<'a> RootFs<'a> {
             (_, Node::Unknown) if self.outer(target).is_some_and(Request::is_read_only) => {
                 self.assumptions.push(t!(mount_point_assumed, target));
             }
-            (_, Node::Missing) => self.create_mount_point(request)?,
+            (_, Node::Missing) => {
+                self.create_mount_point(request).map_err(|reason| refuse(&reason, MountFailure::Other))?
+            }
             _ => {}
         }
         Ok(())

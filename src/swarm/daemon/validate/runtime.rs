@@ -1,7 +1,7 @@
 //! The checks that runc makes on sysctls and resource limits, and the form of its errors.
 
-use super::{Check, Settings};
-use crate::swarm::api::ApiError;
+use super::Settings;
+use crate::swarm::api::{ApiError, ErrorCause};
 use crate::swarm::daemon::engine::Container;
 
 const TASK_ERROR: &str = "failed to create task for container: ";
@@ -41,10 +41,7 @@ pub(super) fn init_error(reason: &str) -> ApiError {
 
 pub(super) fn verify(container: &Container, settings: &Settings<'_>) -> Result<(), ApiError> {
     let spec = settings.spec;
-    spec.sysctls
-        .keys()
-        .try_for_each(|key| verify_sysctl(key, container, settings))
-        .map_err(|reason| runc_error(&reason))?;
+    spec.sysctls.keys().try_for_each(|key| verify_sysctl(key, container, settings))?;
     for limit in &spec.ulimits {
         let number = RLIMITS.split(' ').position(|name| name.eq_ignore_ascii_case(&limit.name));
         let number =
@@ -60,9 +57,10 @@ pub(super) fn verify(container: &Container, settings: &Settings<'_>) -> Result<(
 }
 
 /// A container may set only the sysctls of its own namespaces.
-fn verify_sysctl(key: &str, container: &Container, settings: &Settings<'_>) -> Check {
+fn verify_sysctl(key: &str, container: &Container, settings: &Settings<'_>) -> Result<(), ApiError> {
     let key =
         if key.split('.').next().is_some_and(|first| first.contains('/')) { key.replace('/', ".") } else { key.into() };
+    let refuse = |reason: &str| runc_error(&format!("sysctl \"{key}\" {reason}"));
     let reason = match key.split_once('.').unwrap_or_default() {
         (group, name) if (group == "kernel" && IPC_SYSCTLS.contains(&name)) || key.starts_with("fs.mqueue.") => {
             (settings.host.ipc == "host").then_some("is not allowed in the hosts ipc namespace")
@@ -72,7 +70,11 @@ fn verify_sysctl(key: &str, container: &Container, settings: &Settings<'_>) -> C
         ("kernel", "hostname") if settings.host.uts != "host" => {
             Some("is not allowed as it conflicts with the OCI \"hostname\" field")
         }
-        _ => Some("is not in a separate kernel namespace"),
+        _ => {
+            return Err(
+                refuse("is not in a separate kernel namespace").because(ErrorCause::HostSysctl(key.as_str().into()))
+            );
+        }
     };
-    reason.map_or(Ok(()), |reason| Err(format!("sysctl \"{key}\" {reason}")))
+    reason.map_or(Ok(()), |reason| Err(refuse(reason)))
 }

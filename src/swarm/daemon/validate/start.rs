@@ -17,10 +17,10 @@ impl Engine {
         let internal = |message: String| ApiError::new(500, message);
         let Some(container) = self.containers.get(&id) else { return Ok(()) };
         if let Some(error) = container.task().and_then(|task| self.provision.files_error(task)) {
-            return Err(internal(error));
+            return Err(error);
         }
-        self.mount_volumes(container).map_err(|reason| internal(reason).because(ErrorCause::Mount))?;
-        self.resolve_user(id).map_err(internal)?;
+        self.mount_volumes(container)?;
+        self.resolve_user(id)?;
         let container = &self.containers[&id];
         let settings = Settings::of_container(container);
         if let Some(device) = settings.host.devices.iter().find(|device| !self.paths.has(&device.path_on_host)) {
@@ -33,11 +33,10 @@ impl Engine {
         logging::initialize(&settings.host.log)
             .map_err(|error| runtime::task_error(&format!("failed to initialize logging driver: {error}")))?;
         runtime::verify(container, &settings)?;
-        RootFs::assemble(container, &mut self.paths, &mut self.assumptions, now + self.ahead)
-            .map_err(|reason| runtime::init_error(&reason).because(ErrorCause::Mount))?;
+        RootFs::assemble(container, &mut self.paths, &mut self.assumptions, now + self.ahead)?;
         self.resolve_command(id, now);
         match &self.containers[&id].program.missing {
-            Some(reason) => Err(runtime::init_error(reason).because(ErrorCause::Exec)),
+            Some(failure) => Err(runtime::init_error(&failure.to_string()).because(ErrorCause::Exec(failure.clone()))),
             None => Ok(()),
         }
     }

@@ -3,9 +3,8 @@
 //! Source: moby `daemon/volumes.go` (`registerMountPoints`) and `daemon/volume/local`.
 
 use super::{Check, Settings, reject_if};
-use crate::swarm::api::go;
 use crate::swarm::api::go::quote;
-use crate::swarm::api::{ApiError, Driver, Labels, Mount, MountRequest};
+use crate::swarm::api::{ApiError, Driver, Labels, Mount, MountFailure, MountRequest, go};
 use crate::swarm::daemon::engine::filesystem::volume_path;
 use crate::swarm::daemon::engine::{Container, Engine};
 use crate::swarm::daemon::file_server::mount_data;
@@ -79,7 +78,7 @@ pub(super) fn verify_mount_points(
             .map_err(invalid)
     };
     for mount in settings.short_mounts() {
-        verify_short_mount(mount, engine).map_err(invalid)?;
+        verify_short_mount(mount, engine)?;
         claim(&mount.target)?;
         if mount.kind == "volume" && !engine.volumes.has(&mount.source) {
             verify_new(&mount.source, &settings.host.volume_driver, &Labels::new(), node)?;
@@ -95,17 +94,21 @@ pub(super) fn verify_mount_points(
     Ok(())
 }
 
-fn verify_short_mount(mount: &MountRequest, engine: &Engine) -> Check {
+fn verify_short_mount(mount: &MountRequest, engine: &Engine) -> Result<(), ApiError> {
     let MountRequest { kind, source, target, .. } = mount;
     mounts::verify_target(target).map_err(|error| {
         let parts = [&**source, &**target, if mount.read_only { "ro" } else { "" }];
         let text = parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(":");
-        match &**target {
+        mounts::invalid(match &**target {
             "ro" | "rw" => format!("invalid volume specification: '{text}'"),
             _ => format!("invalid volume specification: '{text}': invalid mount config for type \"{kind}\": {error}"),
-        }
+        })
     })?;
-    reject_if(kind == "bind" && !mount.makes_source && !engine.paths.has(source), || mounts::no_source(source))
+    if kind == "bind" && !mount.makes_source && !engine.paths.has(source) {
+        Err(mounts::no_source(source))
+    } else {
+        Ok(())
+    }
 }
 
 /// A private mount of the engine's own directory would keep other containers' file systems busy.
@@ -122,39 +125,43 @@ fn verify_propagation(mount: &Mount) -> Check {
 
 impl Engine {
     /// Checks that a volume's device can be mounted.
-    pub(super) fn mount_volume(&self, name: &str) -> Check {
+    fn mount_volume(&self, name: &str) -> Result<(), ApiError> {
         let path = volume_path(name);
-        let reason = match (self.volumes.local_option(name, "device"), self.volumes.bind_device(name)) {
-            (Some(""), _) => {
-                return Err(format!("error while mounting volume '{path}': missing device in volume options"));
-            }
-            (_, Some(device)) if !device.starts_with('/') || !self.paths.has(device) => {
-                format!("mount {device}:{path}, flags: 0x1000: no such file or directory")
-            }
-            (_, Some(device)) if self.paths.written().file(&normalize_path(device)).is_some() => {
-                format!("mount {device}:{path}, flags: 0x1000: not a directory")
-            }
-            (Some(device), None) if self.volumes.local_option(name, "type") == Some("none") => {
-                format!("mount {device}:{path}: no such device")
-            }
-            (device, _) => {
-                let Some(error) = self.volumes.server_error(name) else { return Ok(()) };
-                let data = mount_data(self.volumes.local_option(name, "o").unwrap_or_default());
-                format!("mount {}:{path}, data: {data}: {error}", device.unwrap_or_default())
-            }
-        };
-        Err(format!("error while mounting volume '{path}': failed to mount local volume: {reason}"))
+        let refuse = |reason: &str| ApiError::new(500, format!("error while mounting volume '{path}': {reason}"));
+        let mut server = None;
+        let (device, details, reason) =
+            match (self.volumes.local_option(name, "device"), self.volumes.bind_device(name)) {
+                (Some(""), _) => return Err(refuse("missing device in volume options").because(MountFailure::Other)),
+                (_, Some(device)) if !device.starts_with('/') || !self.paths.has(device) => {
+                    (device, ", flags: 0x1000".to_owned(), "no such file or directory")
+                }
+                (_, Some(device)) if self.paths.written().file(&normalize_path(device)).is_some() => {
+                    (device, ", flags: 0x1000".to_owned(), "not a directory")
+                }
+                (Some(device), None) if self.volumes.local_option(name, "type") == Some("none") => {
+                    (device, String::new(), "no such device")
+                }
+                (device, _) => {
+                    let Some(error) = self.volumes.server_error(name) else { return Ok(()) };
+                    let options = self.volumes.local_option(name, "o").unwrap_or_default();
+                    server = options.split(',').find_map(|option| option.strip_prefix("addr=")).map(str::to_owned);
+                    (device.unwrap_or_default(), format!(", data: {}", mount_data(options)), error)
+                }
+            };
+        let error = refuse(&format!("failed to mount local volume: mount {device}:{path}{details}: {reason}"));
+        Err(error.because(MountFailure::Device { device: device.into(), server, reason }))
     }
 
     /// Checks that a container's volumes can be mounted.
-    pub(super) fn mount_volumes(&self, container: &Container) -> Check {
+    pub(super) fn mount_volumes(&self, container: &Container) -> Result<(), ApiError> {
         for mount in container.mounts.iter().filter(|mount| mount.kind == "volume") {
             self.mount_volume(&mount.source)?;
             if let Some(path) = container.host_path(mount).filter(|path| !self.paths.has(path)) {
                 // Only a subpath can be missing. The contents of a remote or plugin volume are unknown.
                 reject_if(self.volumes.is_plain(&mount.source), || {
                     format!("cannot access path {path}: lstat {path}: no such file or directory")
-                })?;
+                })
+                .map_err(|message| ApiError::new(500, message).because(MountFailure::Other))?;
             }
         }
         Ok(())

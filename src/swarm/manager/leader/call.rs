@@ -6,13 +6,13 @@
 use super::Leader;
 use crate::engine::EventId;
 use crate::net::HostId;
-use crate::swarm::api::{Answer, ApiError, Code, Failure};
+use crate::swarm::api::{Answer, ApiError, Code, ErrorCause, Failure, LOST_LEADERSHIP};
 use crate::swarm::component::Writer;
 use crate::swarm::controlapi;
 use crate::swarm::manager::Manager;
 use crate::swarm::manager::context::{Audit, Context, Output};
 use crate::swarm::manager::members::MembersView;
-use crate::swarm::rpc::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest};
+use crate::swarm::rpc::{Body, ControlRequest, JoinGrant, JoinRequest};
 use crate::swarm::rules::Rules;
 use crate::swarm::settings::Settings;
 use crate::swarm::store::Transaction;
@@ -169,8 +169,8 @@ impl Manager {
             ReplyTarget::Joiner { host, call, via } => {
                 let result = match (grant, response) {
                     (Some(grant), Ok(_)) => Ok(JoinGrant { lineage: self.lineage, ..*grant }),
-                    (_, Err(Failure::Api(error))) => Err(JoinError { message: error.message }),
-                    _ => Err(JoinError { message: lost_leadership_text() }),
+                    (_, Err(Failure::Api(error))) => Err(error),
+                    _ => Err(ApiError::new(500, LOST_LEADERSHIP).because(ErrorCause::Undecided)),
                 };
                 let body = Body::JoinDone { call, host, result: Arc::new(result), via };
                 cx.send(via.unwrap_or(host), body);
@@ -199,10 +199,6 @@ impl LeaderCall {
     }
 }
 
-fn lost_leadership_text() -> String {
-    "raft: failed to process the request: node lost leader status".to_owned()
-}
-
 pub(super) fn lost_leadership() -> Failure {
-    Failure::Api(ApiError::grpc(Code::Unknown, lost_leadership_text()))
+    Failure::Api(ApiError::lost_leadership(Code::Unknown))
 }

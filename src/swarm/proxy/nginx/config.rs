@@ -206,7 +206,7 @@ impl Config {
         for server in &self.servers {
             for Listen { address, port, .. } in server.listens.iter().filter(|listen| listen.default) {
                 if !seen.insert((address, port)) {
-                    return Err(server.block.error(&format!("a duplicate default server for {address}:{port}")));
+                    return Err(server.block.conflict(&format!("a duplicate default server for {address}:{port}")));
                 }
             }
         }
@@ -344,7 +344,7 @@ fn check_template_variables(text: &str, section: &Directive) -> Result<(), LoadE
         if !matches!(name.as_str(), "host" | "uri" | "request_uri" | "scheme" | "server_name" | "server_port")
             && !section.descendants().iter().any(defines)
         {
-            return Err(LoadError::Fatal(format!("unknown \"{name}\" variable")));
+            return Err(LoadError::Fatal(format!("unknown \"{name}\" variable").into()));
         }
     }
     Ok(())
@@ -363,16 +363,16 @@ fn check_nesting(parent: &Directive) -> Result<(), LoadError> {
             _ => true,
         };
         if !allowed {
-            return Err(child.error(&format!("\"{}\" directive is not allowed here", child.name)));
+            return Err(child.conflict(&format!("\"{}\" directive is not allowed here", child.name)));
         }
         let (modifier, pattern) = location_pattern(child);
         let is_prefix = child.name == "location" && !modifier.starts_with('~') && !pattern.starts_with('@');
         if is_prefix && !prefixes.insert((modifier == "=", pattern)) {
-            return Err(child.error(&format!("duplicate location \"{pattern}\"")));
+            return Err(child.conflict(&format!("duplicate location \"{pattern}\"")));
         }
         if let Some(pass) = child.children("proxy_pass").next().filter(|_| child.name == "server" && context == "http")
         {
-            return Err(pass.error("\"proxy_pass\" directive is not allowed here"));
+            return Err(pass.conflict("\"proxy_pass\" directive is not allowed here"));
         }
         let has_uri = |pass: &&Directive| !pass.arg(0).contains('$') && !Upstream::parse(pass.arg(0)).uri.is_empty();
         if let Some(pass) = child.children("proxy_pass").find(has_uri).filter(|_| !is_prefix) {

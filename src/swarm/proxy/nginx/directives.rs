@@ -142,13 +142,13 @@ pub(super) fn check_placement(parent: &Directive) -> Result<(), LoadError> {
     for child in &parent.block {
         let name = child.name.as_str();
         if PLACES.iter().any(|(contexts, names)| has(names, name) && !has(contexts, context)) {
-            return Err(child.error(&format!("\"{name}\" directive is not allowed here")));
+            return Err(child.conflict(&format!("\"{name}\" directive is not allowed here")));
         }
         if has(SINGLE, name) && !seen.insert((name, "")) {
-            return Err(child.error(&format!("\"{name}\" directive is duplicate")));
+            return Err(child.conflict(&format!("\"{name}\" directive is duplicate")));
         }
         if name == "upstream" && !seen.insert((name, child.arg(0))) {
-            return Err(child.error(&format!("duplicate upstream \"{}\"", child.arg(0))));
+            return Err(child.conflict(&format!("duplicate upstream \"{}\"", child.arg(0))));
         }
         if (context, name) == ("upstream", "server") {
             let mut parameters = child.args.iter().skip(1);

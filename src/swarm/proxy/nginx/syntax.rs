@@ -5,6 +5,7 @@ use super::MAIN_FILE;
 use crate::i18n::t;
 use crate::shell::absolute;
 use crate::swarm::filesystem::tree::parent_dir;
+use crate::swarm::proxy::Rejection;
 use std::iter::Peekable;
 use std::str::Chars;
 
@@ -51,8 +52,18 @@ impl Directive {
     }
 
     pub fn error(&self, text: &str) -> LoadError {
-        LoadError::Fatal(self.message(text))
+        error_at(&self.position, text, false)
     }
+
+    /// An error that lies in its relation to other directives, which may be in other files.
+    pub fn conflict(&self, text: &str) -> LoadError {
+        error_at(&self.position, text, true)
+    }
+}
+
+fn error_at(position: &str, text: &str, involves_others: bool) -> LoadError {
+    let file = position.rsplit_once(':').map(|(file, _)| file.to_owned());
+    LoadError::Fatal(Rejection { message: format!("{text} in {position}"), file, involves_others })
 }
 
 /// Reads the main file and all that it includes. Returns `None` if they are all the image's own.
@@ -99,7 +110,7 @@ impl Reader<'_> {
         loop {
             let (mut args, end) = lexer.statement();
             let position = format!("{}:{}", lexer.path, lexer.line);
-            let error = |text: &str| Err(LoadError::Fatal(format!("{text} in {position}")));
+            let error = |text: &str| Err(error_at(&position, text, false));
             let block = match (end, args.is_empty()) {
                 (Some('}'), true) if nested => return Ok(directives),
                 (None, true) if nested => return error("unexpected end of file, expecting \"}\""),

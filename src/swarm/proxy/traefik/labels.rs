@@ -7,7 +7,7 @@ use super::super::{Report, Request};
 use super::rule::Rule;
 use super::settings::{Options, Settings};
 use crate::engine::Key;
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use crate::swarm::api::Labels;
 use crate::swarm::object::{Attachment, Service, Task, TaskState};
 use crate::swarm::store::State;
@@ -411,7 +411,7 @@ impl Discovery<'_> {
     }
 
     fn expects_clients(&self, service: &Service, labels: &Options, problem: Option<&Text>) -> bool {
-        if matches!(problem, Some(Text::Message("proxy_constrained", _))) {
+        if matches!(problem, Some(Text::Message(id::proxy_constrained, _))) {
             // The labels may be meant for another Traefik.
             return self.store.services.values().filter(|other| runs_traefik(other)).count() < 2;
         }

@@ -212,7 +212,7 @@ impl Settings {
                 return Err(LoadError::Fatal("command traefik error: field not found, node: swarm".into()));
             }
             let error = format!("failed to decode configuration from {source}: field not found, node: swarm");
-            return Err(LoadError::Fatal(format!("command traefik error: {error}")));
+            return Err(LoadError::Fatal(format!("command traefik error: {error}").into()));
         }
         let swarm_mode = providers.flag("docker.swarmmode") == Some(true);
         let swarm = (swarm_mode || providers.has("swarm"))

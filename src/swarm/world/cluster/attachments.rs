@@ -8,7 +8,7 @@
 use super::CallTimer;
 use super::call::{Call, CallKind};
 use crate::swarm::agent::Agent;
-use crate::swarm::api::{ApiError, EndpointRequest};
+use crate::swarm::api::{ApiError, EndpointRequest, ErrorCause};
 use crate::swarm::client::RequestId;
 use crate::swarm::daemon::{AttachCall, Container, ContainerState};
 use crate::swarm::dispatcher::AttachmentRequest;
@@ -148,7 +148,7 @@ impl Host {
         env: &mut Env,
     ) {
         let text = format!("Could not attach to network {network}: {}", error.message);
-        self.end_attach_call(|attach| attach.container == container, error.status, &text, env);
+        self.end_attach_call(|attach| attach.container == container, ApiError { message: text, ..error.clone() }, env);
     }
 
     /// Fails an attachment request that has timed out.
@@ -160,17 +160,21 @@ impl Host {
             Some(endpoint) => AttachCall::unanswered(&endpoint.network),
             None => "attaching to network failed, make sure your network options are correct and check manager logs: context deadline exceeded".to_owned(),
         };
-        self.end_attach_call(|attach| attach.container == container, 500, &text, env);
+        self.end_attach_call(
+            |attach| attach.container == container,
+            ApiError::new(500, text).because(ErrorCause::Undecided),
+            env,
+        );
     }
 
-    fn end_attach_call(&mut self, selects: impl Fn(&AttachCall) -> bool, status: u16, text: &str, env: &mut Env) {
+    fn end_attach_call(&mut self, selects: impl Fn(&AttachCall) -> bool, error: ApiError, env: &mut Env) {
         let found = self.calls.iter().find_map(|(number, call)| match &call.kind {
             CallKind::Attach(attach) if selects(attach) => Some((*number, attach.clone())),
             _ => None,
         });
         let Some((number, attach)) = found else { return };
         let Some(call) = self.calls.remove(&number) else { return };
-        env.reply(call.request_id, Err(attach.error(status, text).into()));
+        env.reply(call.request_id, Err(attach.error(error.status, &error.message).because(error.cause).into()));
         for endpoint in &attach.endpoints {
             let network = self
                 .engine

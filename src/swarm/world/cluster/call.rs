@@ -23,8 +23,6 @@ const LEADER_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Delay before retrying after the known leader refuses the connection.
 const REDIAL_DELAY: Duration = Duration::from_millis(500);
 
-pub(in crate::swarm::world) const NO_LEADER: &str = "The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online.";
-
 /// An API request in progress at a daemon.
 #[derive(Clone, Debug)]
 pub struct Call {
@@ -99,7 +97,7 @@ impl Host {
             env.write_requested(request_id, Some(call));
         }
         if self.manager.as_ref().is_some_and(|manager| manager.has_lost_quorum()) {
-            return self.call_done(call, Err(ApiError::grpc(Code::Unknown, NO_LEADER).into()), env);
+            return self.call_done(call, Err(ApiError::no_leader().into()), env);
         }
         self.try_call(call, env);
         // The leader's own daemon usually completes the call immediately.
@@ -158,8 +156,7 @@ impl Host {
     fn on_call_deadline(&mut self, number: u64, env: &mut Env) {
         match self.calls.get(&number).map(|call| &call.kind) {
             Some(CallKind::Control { .. }) => {
-                let error = ApiError::grpc(Code::DeadlineExceeded, "context deadline exceeded");
-                self.call_done(number, Err(error.into()), env);
+                self.call_done(number, Err(ApiError::deadline_exceeded().into()), env);
             }
             Some(CallKind::Join(_)) => self.join_deadline(number, env),
             Some(CallKind::Attach(_)) => self.attachment_timed_out(number, env),
@@ -245,11 +242,11 @@ impl Host {
     }
 
     /// Fails the calls sent to `peer` after a failed TLS handshake.
-    pub fn call_refused(&mut self, peer: HostId, text: &str, env: &mut Env) {
+    pub fn call_refused(&mut self, peer: HostId, error: &ApiError, env: &mut Env) {
         let at_peer = |call: &Call| matches!(&call.kind, CallKind::Control { sent_to: at, .. } if *at == Some(peer));
         let affected: Vec<_> = self.calls.iter().filter(|(_, call)| at_peer(call)).map(|(number, _)| *number).collect();
         for number in affected {
-            self.call_done(number, Err(ApiError::new(503, text).into()), env);
+            self.call_done(number, Err(ApiError { status: 503, ..error.clone() }.into()), env);
         }
     }
 

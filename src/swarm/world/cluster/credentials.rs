@@ -29,7 +29,26 @@ pub enum NotStarted {
     /// The manager's keys are encrypted.
     Locked,
     /// Startup failed with this error, which `docker info` shows.
-    Failed(Arc<str>),
+    Failed(Arc<str>, StartBlocker),
+}
+
+/// What keeps a swarm node from starting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StartBlocker {
+    /// The manager's keys are encrypted.
+    Lock,
+    /// The root certificate is not valid on the host's clock.
+    Root,
+    /// The node's own certificate is not.
+    Certificate,
+    /// The manager stopped before the node was ready.
+    Manager,
+}
+
+impl StartBlocker {
+    pub(crate) fn depends_on_clock(self) -> bool {
+        matches!(self, Self::Root | Self::Certificate)
+    }
 }
 
 impl Host {
@@ -52,25 +71,29 @@ impl Host {
         self.not_started = None;
         let (Some(credentials), true) = (&self.disk.credentials, self.disk.node.is_some()) else { return true };
         if let Err(error) = self.check_root(&credentials.trust, env) {
-            self.fail_to_start(error.to_string().into(), env);
+            self.fail_to_start(error.to_string().into(), StartBlocker::Root, env);
             return false;
         }
         if self.disk.raft.is_some() && credentials.keys.is_locked() && !unlocked {
             self.not_started = Some(NotStarted::Locked);
-            env.record(TraceEvent::NotStarted { host: self.id, text: "the swarm is locked".into() });
+            env.record(TraceEvent::NotStarted {
+                host: self.id,
+                text: "the swarm is locked".into(),
+                blocker: StartBlocker::Lock,
+            });
             self.serve(env);
             return false;
         }
         if let Err(error) = credentials.certificate.load(self.wall(env.kernel.now()), force_new_cluster) {
-            self.fail_to_start(error.to_string().into(), env);
+            self.fail_to_start(error.to_string().into(), StartBlocker::Certificate, env);
             return false;
         }
         true
     }
 
-    fn fail_to_start(&mut self, text: Arc<str>, env: &mut Env) {
-        env.record(TraceEvent::NotStarted { host: self.id, text: text.clone() });
-        self.not_started = Some(NotStarted::Failed(text));
+    fn fail_to_start(&mut self, text: Arc<str>, blocker: StartBlocker, env: &mut Env) {
+        env.record(TraceEvent::NotStarted { host: self.id, text: text.clone(), blocker });
+        self.not_started = Some(NotStarted::Failed(text, blocker));
         self.serve(env);
     }
 
@@ -206,7 +229,7 @@ impl Host {
     pub fn tls_failed(&mut self, peer: HostId, failure: &TlsFailure, env: &mut Env) {
         // Record each kind of failure once per peer, until a handshake succeeds.
         if self.refused_by.insert(peer, failure.stranger.is_some()) != Some(failure.stranger.is_some()) {
-            env.record(TraceEvent::Refused { host: peer, peer: self.id, text: failure.text.as_str().into() });
+            env.record(TraceEvent::Refused { host: peer, peer: self.id, text: failure.error.message.as_str().into() });
         }
         // A worker that missed a root rotation fetches the new root; a manager does not.
         if let (Some(root), None, Some(credentials)) = (failure.stranger, &self.manager, &mut self.disk.credentials) {
@@ -215,10 +238,10 @@ impl Host {
         self.renewer_disconnected(env);
         self.manager_peer_failed(peer, true, env);
         self.close_relayed(Some(peer), env);
-        self.call_refused(peer, &failure.text, env);
+        self.call_refused(peer, &failure.error, env);
         self.agent_do(env, |agent, now, out| agent.reset(peer, now, out));
         if self.role.joins_through(peer) {
-            self.raft_join_failed(&failure.text, env);
+            self.raft_join_failed(failure.error.clone(), env);
         }
     }
 
@@ -244,7 +267,7 @@ impl Host {
                         return self.start_swarm_unlocked(env);
                     }
                     let text = match &self.not_started {
-                        Some(NotStarted::Failed(text)) => text.to_string(),
+                        Some(NotStarted::Failed(text, _)) => text.to_string(),
                         _ => String::new(),
                     };
                     Err(ApiError::new(500, format!("swarm component could not be started: {text}")).into())
@@ -252,7 +275,7 @@ impl Host {
                 Err(error) => reject(error),
             },
             _ if self.manager.is_some() => reject(UnlockError::NotLocked),
-            _ => Err(ApiError::new(503, self.no_manager_message()).into()),
+            _ => Err(self.no_manager().into()),
         };
         env.reply(request_id, result.map(|()| Response::Done));
     }

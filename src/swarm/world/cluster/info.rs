@@ -51,7 +51,7 @@ impl Host {
                     ..SwarmInfo::default()
                 };
             }
-            Some(NotStarted::Failed(text)) => {
+            Some(NotStarted::Failed(text, _)) => {
                 return SwarmInfo {
                     node_addr: self.addr.to_string(),
                     local_node_state: "error".into(),

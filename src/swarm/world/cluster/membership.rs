@@ -7,7 +7,7 @@ use super::runner::NodeRun;
 use crate::engine::Duration;
 use crate::net::HostId;
 use crate::raft::Stored;
-use crate::swarm::api::{ApiError, Code, Node, Response, SwarmInitRequest, SwarmJoinRequest};
+use crate::swarm::api::{ApiError, Node, Response, SwarmInitRequest, SwarmJoinRequest};
 use crate::swarm::ca::Credentials;
 use crate::swarm::client::RequestId;
 use crate::swarm::controlapi::{Setup, at_init, check_at_init, new_cluster, new_node};
@@ -15,7 +15,7 @@ use crate::swarm::daemon::checks;
 use crate::swarm::manager::{RaftDisk, ReplyTarget, member_context};
 use crate::swarm::object::{Availability, Labels, NodeDescription, NodeKey, Role, token_digest};
 use crate::swarm::store::{Lineage, LineageId};
-use crate::swarm::world::event::{Body, ControlRequest, JoinError, JoinGrant, JoinRequest};
+use crate::swarm::world::event::{Body, ControlRequest, JoinGrant, JoinRequest};
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Env, Host, NodeIdentity};
 use std::net::Ipv4Addr;
@@ -54,7 +54,7 @@ pub(super) struct JoinCall {
     /// Whether that host listens on the port.
     listens: bool,
     attempts: u32,
-    last_error: String,
+    last_error: Option<ApiError>,
     /// Whether the client has already received the timeout error, while the join continues in the background.
     in_background: bool,
     /// Whether the certificate has been issued, leaving only the agent's session to wait for.
@@ -184,7 +184,7 @@ impl Host {
             remote,
             listens,
             attempts: 0,
-            last_error: String::new(),
+            last_error: None,
             in_background: false,
             granted: false,
         });
@@ -198,9 +198,10 @@ impl Host {
         let Some(call) = self.calls.get_mut(&number) else { return };
         let CallKind::Join(join) = &mut call.kind else { return };
         if join.attempts == JOIN_ATTEMPTS && !join.in_background {
-            let (request_id, text) = (call.request_id, std::mem::take(&mut join.last_error));
+            let (request_id, error) =
+                (call.request_id, join.last_error.take().unwrap_or_else(|| ApiError::new(500, "")));
             self.calls.remove(&number);
-            return env.reply(request_id, Err(ApiError::new(500, text).into()));
+            return env.reply(request_id, Err(ApiError { status: 500, ..error }.into()));
         }
         join.attempts += 1;
         // A request to an unassigned address is dropped, and ends only by the join timeout.
@@ -218,8 +219,8 @@ impl Host {
             Some(CallKind::Join(join)) => join.remote_addr.rsplit(':').next().unwrap_or_default(),
             _ => "2377",
         };
-        let text = super::dial_error(&format!("{}:{port}", env.net.address(peer)), "connection refused");
-        self.join_done(number, Err(JoinError { message: text }), env);
+        let error = super::dial_error(&format!("{}:{port}", env.net.address(peer)), "connection refused");
+        self.join_done(number, Err(error), env);
     }
 
     /// Handles another host's join request.
@@ -232,13 +233,12 @@ impl Host {
         from: HostId,
         env: &mut Env,
     ) {
-        let refuse = |this: &Self, message: String, env: &mut Env| {
-            let body = Body::JoinDone { call, host, result: Arc::new(Err(JoinError { message })), via };
+        let refuse = |this: &Self, error: ApiError, env: &mut Env| {
+            let body = Body::JoinDone { call, host, result: Arc::new(Err(error)), via };
             env.send(this.id, this.boot, from, None, body);
         };
         let Some(manager) = &self.manager else {
-            let text = ApiError::grpc(Code::FailedPrecondition, "raft: node is not yet part of a raft cluster").message;
-            return refuse(self, text, env);
+            return refuse(self, ApiError::not_in_raft(), env);
         };
         if manager.leads() {
             let reply = ReplyTarget::Joiner { host, call, via };
@@ -248,15 +248,12 @@ impl Host {
             Some(leader) if via.is_none() => {
                 env.send(self.id, self.boot, leader, None, Body::Join { call, host, request, via: Some(self.id) });
             }
-            _ => {
-                let text = ApiError::grpc(Code::Unknown, "The swarm does not have a leader. It's possible that too few managers are online. Make sure more than half of the managers are online.").message;
-                refuse(self, text, env);
-            }
+            _ => refuse(self, ApiError::no_leader(), env),
         }
     }
 
     /// Handles the response to a join request.
-    pub fn join_done(&mut self, number: u64, result: Result<JoinGrant, JoinError>, env: &mut Env) {
+    pub fn join_done(&mut self, number: u64, result: Result<JoinGrant, ApiError>, env: &mut Env) {
         let wall = self.wall(env.kernel.now());
         let Some(call) = self.calls.get_mut(&number) else { return };
         let CallKind::Join(join) = &mut call.kind else { return };
@@ -269,7 +266,7 @@ impl Host {
                 // The node validates the certificate against its local clock and does not retry
                 // (`RequestAndSaveNewCertificates` in ca/certificates.go). Its node object remains in the cluster.
                 if let Err(error) = grant.credentials.certificate.load(wall, false) {
-                    return self.join_failed(number, &error.reason(), env);
+                    return self.join_failed(number, ApiError::new(500, error.reason()), env);
                 }
                 join.granted = true;
                 let remote = join.remote;
@@ -288,7 +285,7 @@ impl Host {
                 }
             }
             Err(error) => {
-                join.last_error = error.message;
+                join.last_error = Some(error);
                 self.schedule_call_timer(number, JOIN_RETRY_DELAY, CallTimer::Retry, env);
             }
         }
@@ -296,23 +293,23 @@ impl Host {
 
     /// Aborts a join whose node got an invalid certificate or could not become a manager, and wipes the host's swarm
     /// state.
-    pub(super) fn join_failed(&mut self, number: u64, text: &str, env: &mut Env) {
+    pub(super) fn join_failed(&mut self, number: u64, error: ApiError, env: &mut Env) {
         let Some(call) = self.calls.remove(&number) else { return };
         let CallKind::Join(join) = &call.kind else { return };
         let in_background = join.in_background;
         if in_background && join.granted && env.rules.failures_persist {
             // Only a `swarm join` that is still waiting cleans up.
-            return self.on_swarm_failure(text.into(), env);
+            return self.on_swarm_failure(error.message.into(), env);
         }
         self.forget_swarm(env);
         if !in_background {
-            env.reply(call.request_id, Err(ApiError::new(500, text).into()));
+            env.reply(call.request_id, Err(error.into()));
         }
     }
 
     /// Wipes the host's swarm state, and stops the node so that its timers cannot affect a later membership.
     pub fn forget_swarm(&mut self, env: &mut Env) {
-        self.stop_swarm_node(&ApiError::new(503, "context canceled"), env);
+        self.stop_swarm_node(&ApiError::canceled("context canceled"), env);
         self.reset_networks(env);
         self.stop_advertising(env);
         self.setup = None;

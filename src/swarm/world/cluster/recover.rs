@@ -9,6 +9,7 @@
 //!
 //! Source: raft-and-security.md §4.4, §4.5.
 
+use super::StartBlocker;
 use super::addresses::AddressFlags;
 use super::call::CallKind;
 use super::credentials::{LOCKED, NotStarted};
@@ -52,7 +53,7 @@ impl Host {
     pub(super) fn recover(&mut self, request_id: RequestId, init: &SwarmInitRequest, env: &mut Env) {
         if self.manager.is_none() {
             let text = if self.role.is_joining() { super::MANAGER_NOT_READY } else { super::NOT_A_MANAGER };
-            return env.reply(request_id, Err(ApiError::new(503, text).into()));
+            return env.reply(request_id, Err(ApiError::not_a_manager(503, text).into()));
         }
         let (old_addr, flags) = (
             self.addr,
@@ -72,7 +73,7 @@ impl Host {
         let delay = self.frozen_peer_delay(env);
         self.leader_stop(env);
         self.close_relayed(None, env);
-        self.stop_swarm_node(&ApiError::new(503, "context canceled"), env);
+        self.stop_swarm_node(&ApiError::canceled("context canceled"), env);
         (self.run, self.broken) = (NodeRun::default(), None);
         let stop_duration = if !env.rules.forced_cluster_restarts_node {
             let has_containers = self.engine.containers.values().any(|container| container.runs());
@@ -136,9 +137,9 @@ impl Host {
     /// Leaves the daemon without a swarm node until it restarts. The swarm directory is not changed.
     fn discard_node(&mut self, env: &mut Env) {
         self.run.discarded = true;
-        self.not_started = Some(NotStarted::Failed(LOCKED.into()));
+        self.not_started = Some(NotStarted::Failed(LOCKED.into(), StartBlocker::Lock));
         self.reset_networks(env);
-        env.record(TraceEvent::NotStarted { host: self.id, text: LOCKED.into() });
+        env.record(TraceEvent::NotStarted { host: self.id, text: LOCKED.into(), blocker: StartBlocker::Lock });
         env.changes.all();
     }
 

@@ -7,7 +7,7 @@ use super::call::CallKind;
 use crate::engine::{Duration, Time};
 use crate::net::{HostId, HostState, Path};
 use crate::raft::Stored;
-use crate::swarm::api::{ApiError, Code};
+use crate::swarm::api::{ApiError, Code, ErrorCause};
 use crate::swarm::client::RequestId;
 use crate::swarm::manager::{Peer, RAFT_JOIN_TIMEOUT, RaftDisk};
 use crate::swarm::object::Role;
@@ -81,7 +81,7 @@ impl DialFailure {
         }
     }
 
-    fn error(self, address: &str) -> String {
+    fn error(self, address: &str) -> ApiError {
         match self {
             Self::NoRoute => dial_error(address, "no route to host"),
             Self::Timeout => transport_error(&format!("Error while dialing: dial tcp {address}: i/o timeout")),
@@ -161,10 +161,10 @@ impl Host {
         match timer {
             RoleTimer::JoinTimeout(number) => match self.role.joining.filter(|join| join.number == number) {
                 Some(RaftJoin { remote: Some(remote), dial_failure: Some(failure), .. }) => {
-                    self.raft_join_failed(&failure.error(&env.swarm_addr(remote)), env);
+                    self.raft_join_failed(failure.error(&env.swarm_addr(remote)), env);
                 }
                 Some(_) => {
-                    self.raft_join_failed("rpc error: code = DeadlineExceeded desc = context deadline exceeded", env);
+                    self.raft_join_failed(ApiError::deadline_exceeded(), env);
                 }
                 None => {}
             },
@@ -222,13 +222,16 @@ impl Host {
     }
 
     /// Handles the response to a request to join Raft.
-    pub fn member_joined(&mut self, number: u64, result: Result<MemberGrant, String>, env: &mut Env) {
+    pub fn member_joined(&mut self, number: u64, result: Result<MemberGrant, ApiError>, env: &mut Env) {
         if self.role.joining.is_none_or(|join| join.number != number) {
             return;
         }
         match result {
             // The leader has added the member, and returns the same one to the next attempt.
-            Ok(_) if self.disk.full => self.raft_join_failed("failed to create WAL: no space left on device", env),
+            Ok(_) if self.disk.full => {
+                let error = ApiError::new(500, "failed to create WAL: no space left on device");
+                self.raft_join_failed(error.because(ErrorCause::DiskFull), env);
+            }
             Ok(grant) => {
                 let Some(node) = &mut self.disk.node else { return };
                 node.lineage = grant.lineage;
@@ -247,27 +250,27 @@ impl Host {
                 }
                 self.node_is_in(env);
             }
-            Err(text) => self.raft_join_failed(&text, env),
+            Err(error) => self.raft_join_failed(error, env),
         }
     }
 
     /// Fails the request to join Raft if its connection was refused or reset.
     pub(in crate::swarm::world) fn raft_join_reset(&mut self, peer: HostId, refused: bool, env: &mut Env) {
         if self.role.joins_through(peer) {
-            let closed = || "rpc error: code = Unavailable desc = error reading from server: EOF".to_owned();
-            let text = if refused { dial_error(&env.swarm_addr(peer), "connection refused") } else { closed() };
-            self.raft_join_failed(&text, env);
+            let closed = || ApiError::grpc(Code::Unavailable, "error reading from server: EOF");
+            let error = if refused { dial_error(&env.swarm_addr(peer), "connection refused") } else { closed() };
+            self.raft_join_failed(error, env);
         }
     }
 
     /// A manager asks only once, so a failure stops the whole swarm node.
-    pub(super) fn raft_join_failed(&mut self, text: &str, env: &mut Env) {
-        let error = format!("manager stopped: can't initialize raft node: {text}");
+    pub(super) fn raft_join_failed(&mut self, error: ApiError, env: &mut Env) {
+        let error = error.wrapped(500, "manager stopped: can't initialize raft node");
         let waiting =
             self.calls.iter().find(|(_, call)| matches!(&call.kind, CallKind::Join(join) if join.is_granted()));
         match waiting {
-            Some((&number, _)) => self.join_failed(number, &error, env),
-            None => self.on_swarm_failure(error.into(), env),
+            Some((&number, _)) => self.join_failed(number, error, env),
+            None => self.on_swarm_failure(error.message.into(), env),
         }
     }
 
@@ -376,10 +379,10 @@ impl Host {
 }
 
 /// gRPC's error for a connection attempt that failed for this reason.
-pub(in crate::swarm::world) fn dial_error(address: &str, reason: &str) -> String {
+pub(in crate::swarm::world) fn dial_error(address: &str, reason: &str) -> ApiError {
     transport_error(&format!("Error while dialing: dial tcp {address}: connect: {reason}"))
 }
 
-fn transport_error(reason: &str) -> String {
-    format!("rpc error: code = Unavailable desc = connection error: desc = \"transport: {reason}\"")
+fn transport_error(reason: &str) -> ApiError {
+    ApiError::grpc(Code::Unavailable, format!("connection error: desc = \"transport: {reason}\""))
 }

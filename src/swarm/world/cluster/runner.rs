@@ -3,7 +3,7 @@
 //! Source: raft-and-security.md §3.7; moby `daemon/cluster/noderunner.go`.
 
 use super::call::CallKind;
-use super::{MANAGER_NOT_READY, NotStarted};
+use super::{MANAGER_NOT_READY, NotStarted, StartBlocker};
 use crate::net::HostId;
 use crate::swarm::api::{ApiError, Request};
 use crate::swarm::client::RequestId;
@@ -54,7 +54,7 @@ impl Host {
         let api_error = match () {
             () if is_init => ApiError::new(500, &*error),
             () if self.is_unlocking() => ApiError::new(500, format!("swarm component could not be started: {error}")),
-            () => ApiError::new(503, MANAGER_NOT_READY),
+            () => ApiError::not_a_manager(503, MANAGER_NOT_READY),
         };
         let blocked = std::mem::take(&mut self.run.blocked);
         self.stop_swarm_node(&api_error, env);
@@ -75,7 +75,7 @@ impl Host {
             self.broken = Some(failure);
             self.run = NodeRun { restarted: true, ..NodeRun::default() };
         } else {
-            self.not_started = Some(NotStarted::Failed(error));
+            self.not_started = Some(NotStarted::Failed(error, StartBlocker::Manager));
         }
         // A daemon that is starting stops waiting for its swarm node.
         self.serve(env);

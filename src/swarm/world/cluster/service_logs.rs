@@ -2,9 +2,8 @@
 //!
 //! Source: moby `daemon/cluster/services.go`, `daemon/cluster/executor/container/controller.go`; cli.md §5.3.
 
-use super::call::NO_LEADER;
 use crate::net::HostId;
-use crate::swarm::api::{Answer, ApiError, Code, Failure, LogLine, LogPart, NoAnswer, Request, Response};
+use crate::swarm::api::{Answer, ApiError, Failure, LogLine, LogPart, NoAnswer, Request, Response};
 use crate::swarm::client::RequestId;
 use crate::swarm::dispatcher::{Route, ToDispatcher};
 use crate::swarm::logbroker::Subscriber;
@@ -22,7 +21,7 @@ pub struct LogStream {
     leader: HostId,
     /// Lines that the client has yet to read.
     lines: Vec<LogLine>,
-    ended: Option<Result<(), String>>,
+    ended: Option<Result<(), ApiError>>,
 }
 
 impl LogStream {
@@ -55,7 +54,7 @@ impl Host {
             .leader_host(self_id)
             .filter(|leader| if *leader == self_id { manager.leads() } else { manager.is_active(*leader) });
         let Some(leader_host) = leader else {
-            return env.reply(request_id, Err(ApiError::grpc(Code::Unknown, NO_LEADER).into()));
+            return env.reply(request_id, Err(ApiError::no_leader().into()));
         };
         let stream = env.next_call();
         let opened = LogStream {
@@ -117,7 +116,7 @@ impl Host {
             .collect();
         for stream in affected {
             let error = self.connection_reset(stream, peer, env);
-            let part = LogPart { stream, ended: Some(Err(error.message)), ..LogPart::default() };
+            let part = LogPart { stream, ended: Some(Err(error)), ..LogPart::default() };
             self.log_part(stream, Ok(part), env);
         }
     }

@@ -9,7 +9,7 @@ pub(crate) use footprint::Footprint;
 
 use super::{OpenRequest, RequestOrigin, responds_alone};
 use crate::engine::{Duration, Kernel, QueueKind, work};
-use crate::i18n::Text;
+use crate::i18n::{Text, id};
 use crate::net::{HostId, LinkSpec, Quality};
 use crate::swarm::client::ClientId;
 use crate::swarm::daemon::engine::access_log::has_page;
@@ -241,7 +241,10 @@ fn obstacle(copy: &World, outcome: &Outcome) -> Option<Obstacle> {
             matches!(
                 text,
                 Text::Message(
-                    "proxy_external_backend" | "proxy_no_port_label" | "proxy_provider_assumed" | "proxy_value_assumed",
+                    id::proxy_external_backend
+                        | id::proxy_no_port_label
+                        | id::proxy_provider_assumed
+                        | id::proxy_value_assumed,
                     _
                 )
             )
@@ -259,8 +262,8 @@ fn obstacle(copy: &World, outcome: &Outcome) -> Option<Obstacle> {
         (Target::Name(name), _) => Some(Obstacle::Unresolved(name.to_string())),
         (Target::Address(_, port), Outcome::Refused) => Some(Obstacle::Refused(*port)),
         _ => match &table.paths(trace.number).last()?.last()?.description {
-            Text::Message("proxy_not_resolved", name) => Some(Obstacle::Unresolved(name.first()?.1.to_string())),
-            Text::Message("proxy_no_router", _) => Some(Obstacle::NoRouter),
+            Text::Message(id::proxy_not_resolved, name) => Some(Obstacle::Unresolved(name.first()?.1.to_string())),
+            Text::Message(id::proxy_no_router, _) => Some(Obstacle::NoRouter),
             _ => None,
         },
     }

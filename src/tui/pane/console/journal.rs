@@ -14,13 +14,13 @@ impl Console {
     /// that command may redraw its last lines to show progress.
     pub fn print_journal(&mut self, timeline: &Timeline, own: TerminalId, lesson: Option<TerminalId>, is_busy: bool) {
         let mut text = String::new();
-        for (terminal, entry) in timeline.journal().skip(self.journal_printed) {
+        for (terminal, entry, message) in timeline.journal_with_messages().skip(self.journal_printed) {
             self.journal_printed += 1;
             let line = match entry {
                 // Hide lesson markers, which only serve replay, and the lesson's commands, which could reveal the
                 // answer.
                 JournalItem::Typed(_, line) if Directive::parse(line).is_some() || Some(terminal) == lesson => continue,
-                JournalItem::Printed(chunk) if Some(terminal) == lesson && is_hidden_output(&chunk.text) => continue,
+                JournalItem::Printed(chunk) if Some(terminal) == lesson && is_hidden_output(chunk, message) => continue,
                 JournalItem::Typed(prompt, line) => self.echo(prompt.to_string(), line.trim_end()),
                 JournalItem::Printed(chunk) => chunk.text.clone(),
             };

@@ -9,19 +9,19 @@ use crate::observe::why::base::explanation::Explanation;
 use crate::observe::why::base::history::History;
 use crate::swarm::network::{DATA_PORT, GOSSIP_PORT};
 use crate::swarm::world::record::TraceEvent;
-use crate::swarm::world::{Fault, FaultTarget, SWARM_PORT};
+use crate::swarm::world::{Fault, FaultTarget, SWARM_PORT, StartBlocker};
 use std::collections::BTreeSet;
 
 impl History<'_> {
     /// Why swarm mode failed to start: the command that enabled autolock, or the clock fault that invalidated the
     /// certificate.
     pub(super) fn start_blocker(&self, at: usize) -> Option<usize> {
-        let TraceEvent::NotStarted { host, text } = self.event_at(at) else { return None };
-        if text.contains("locked") {
+        let TraceEvent::NotStarted { host, blocker, .. } = self.event_at(at) else { return None };
+        if *blocker == StartBlocker::Lock {
             let locks = |line: &str| line.contains("--autolock") && !line.contains("--autolock=false");
             return self.before(at, |event| matches!(event, TraceEvent::Command { line, .. } if locks(line)));
         }
-        self.active_fault(at, Time::MAX, &[FaultTarget::Clock(*host)]).filter(|_| text.contains("certificate"))
+        self.active_fault(at, Time::MAX, &[FaultTarget::Clock(*host)]).filter(|_| blocker.depends_on_clock())
     }
 
     /// The repair that freed the disk of a manager that had stopped because it was full.
@@ -37,8 +37,8 @@ impl History<'_> {
     /// For a swarm that failed to start because of a wrong clock, notes that the clock has since been corrected.
     pub(super) fn clock_corrected_note(&self, host: HostId) -> Option<Text> {
         let end = self.records.len();
-        let TraceEvent::NotStarted { text, .. } = self.event_at(self.swarm_ended(end, host)?) else { return None };
-        let repair = self.last_repair(end, &[FaultTarget::Clock(host)]).filter(|_| text.contains("certificate"))?;
+        let TraceEvent::NotStarted { blocker, .. } = self.event_at(self.swarm_ended(end, host)?) else { return None };
+        let repair = self.last_repair(end, &[FaultTarget::Clock(host)]).filter(|_| blocker.depends_on_clock())?;
         let text = self.fault_command(repair)?;
         let (name, at) = (self.world.env.name(host), self.records[repair].at);
         Some(t!(why_clock_corrected, node = name, command = text, time = at))

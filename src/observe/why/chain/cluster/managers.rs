@@ -356,7 +356,7 @@ impl History<'_> {
     fn role_command(&self, at: usize, host: HostId) -> Option<usize> {
         let name = self.world.env.name(host);
         let role_change = self.before(at, |event| match event {
-            TraceEvent::NodeWanted { name: node, change } => node == name && change.contains("role "),
+            TraceEvent::NodeWanted { name: node, change } => node == name && change.has_role(),
             TraceEvent::NodeRemoved { name: node, .. } => node == name,
             _ => false,
         });

@@ -11,7 +11,7 @@ use crate::observe::why::base::scheduling::RejectedNode;
 use crate::observe::why::chain::faults::between;
 use crate::observe::why::chain::subject::Subject;
 use crate::observe::why::chain::waits_for_node;
-use crate::swarm::object::{NodeKey, NodeState};
+use crate::swarm::object::{NodeKey, NodeState, StatusReason};
 use crate::swarm::scheduler::Filter;
 use crate::swarm::world::record::TraceEvent;
 use crate::swarm::world::{Fault, FaultTarget};
@@ -31,7 +31,7 @@ impl History<'_> {
                 self.originating_command(at)
             }
             // A new leader marks all nodes as unknown until they send a heartbeat.
-            TraceEvent::Node { message, .. } if message.contains("leadership") => {
+            TraceEvent::Node { reason: StatusReason::LeaderChanged, .. } => {
                 self.before(at, |event| matches!(event, TraceEvent::Leads { .. }))
             }
             TraceEvent::Node { name, state: NodeState::Ready, .. } => self.cause_of_recovery(at, name),
@@ -441,7 +441,7 @@ impl History<'_> {
             }
             Filter::Constraint => node.constraint.as_ref().and_then(|key| {
                 self.before(end, |event| match event {
-                    TraceEvent::NodeWanted { name, change } => is_node(name) && affects_constraint(change, key),
+                    TraceEvent::NodeWanted { name, change } => is_node(name) && change.affects_constraint(key),
                     _ => false,
                 })
             }),
@@ -463,24 +463,6 @@ fn capacity_note(rejected: &[&RejectedNode]) -> Option<Text> {
         t!(why_exceeds_nodes, nodes = names.join(", "), count = names.len())
     } else {
         t!(why_exceeds_every_node)
-    })
-}
-
-/// Whether a node update (`label zone=east, no label disk, role manager`) affects this constraint key.
-fn affects_constraint(change: &str, key: &str) -> bool {
-    change.split(", ").any(|part| {
-        let part = part.strip_prefix("no ").unwrap_or(part);
-        let name = part.split('=').next().unwrap_or_default();
-        // The label's name is case-sensitive, but its prefix is not.
-        let is_key = |kind: &str, label: &str| {
-            key.split_at_checked(kind.len())
-                .is_some_and(|(prefix, rest)| prefix.eq_ignore_ascii_case(kind) && rest == label)
-        };
-        match (name.strip_prefix("engine label "), name.strip_prefix("label ")) {
-            (Some(label), _) => is_key("engine.labels.", label),
-            (None, Some(label)) => is_key("node.labels.", label),
-            (None, None) => key.eq_ignore_ascii_case("node.role") && name.starts_with("role "),
-        }
     })
 }
 

@@ -11,6 +11,7 @@ use crate::observe::why::base::history::History;
 use crate::observe::why::chain::subject::Subject;
 use crate::observe::words::docker_name_of;
 use crate::observe::{self, WorldView};
+use crate::swarm::api::ErrorCause;
 use crate::swarm::object::{Network, NetworkKey, Task, TaskState};
 use crate::swarm::store::{ChangeReason, State};
 use crate::swarm::world::World;
@@ -196,7 +197,7 @@ impl History<'_> {
     pub(super) fn address_recovery_line(&self, chain: &[usize]) -> Option<Line> {
         let newest = self.running_since(chain)?;
         let created = chain.iter().find_map(|index| match self.event_at(*index) {
-            TraceEvent::Task { task, err: Some(err), .. } if err.contains("missing network attachments") => {
+            TraceEvent::Task { task, err: Some(err), .. } if *err.cause() == ErrorCause::NoNodeAddress => {
                 self.creation_record(*index, *task)
             }
             _ => None,

@@ -222,7 +222,8 @@ impl History<'_> {
     /// For a task that lacked a secret or config, the command that removed it.
     fn removed_file(&self, at: usize) -> Option<Line> {
         let TraceEvent::Task { err: Some(err), .. } = self.event_at(at) else { return None };
-        let of_kind = ["secret", "config"].into_iter().find(|kind| err.contains(&format!("from {kind} store")))?;
+        let ErrorCause::File(failure) = err.cause() else { return None };
+        let of_kind = failure.kind.noun();
         let removed = self.before(
             at,
             |event| matches!(event, TraceEvent::Object { kind, change: "removed", .. } if *kind == of_kind),

@@ -3,16 +3,14 @@
 use crate::i18n::t;
 use crate::observe::why::base::explanation::Line;
 use crate::observe::why::base::history::History;
+use crate::swarm::api::ErrorCause;
 use crate::swarm::world::record::TraceEvent;
-
-/// The suffix of Docker's error for a port conflict.
-const PORT_CONFLICT: &str = " failed: port is already allocated";
 
 impl History<'_> {
     /// For a task that failed on a port conflict, the start of the container that held the port.
     pub(in crate::observe::why::chain) fn port_holder(&self, at: usize, node: &str) -> Option<usize> {
         let TraceEvent::Task { err: Some(err), .. } = self.event_at(at) else { return None };
-        let port = err.strip_suffix(PORT_CONFLICT)?.rsplit(':').next()?.parse::<u16>().ok()?;
+        let ErrorCause::PortAllocated(port) = *err.cause() else { return None };
         let on = self.world.host_named(node)?;
         self.before(
             at,
@@ -25,7 +23,7 @@ impl History<'_> {
         let newest = self.running_since(chain)?;
         let conflict = chain.windows(2).find_map(|link| match (self.event_at(link[0]), self.event_at(link[1])) {
             (TraceEvent::Task { err: Some(err), .. }, TraceEvent::ContainerStarted { host, name, .. })
-                if err.ends_with(PORT_CONFLICT) =>
+                if matches!(err.cause(), ErrorCause::PortAllocated(_)) =>
             {
                 Some((link[1], *host, name))
             }

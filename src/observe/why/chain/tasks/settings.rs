@@ -44,13 +44,15 @@ impl SpecSetting {
     }
 
     /// The setting behind an error in creating or starting a container, or `None` if the spec is not at fault.
-    fn from_container_error(err: &str) -> Option<SpecSetting> {
-        if err.starts_with("starting container failed") {
-            return (!err.contains(" store")).then_some(SpecSetting::Program);
+    fn from_container_error(state: TaskState, cause: &ErrorCause) -> Option<SpecSetting> {
+        match cause {
+            ErrorCause::Mount(_) => Some(SpecSetting::Mount),
+            ErrorCause::InvalidLimits => Some(SpecSetting::Resources),
+            ErrorCause::PortAllocated(_) | ErrorCause::PortInUse(_) => Some(SpecSetting::Port),
+            ErrorCause::Exited { .. } | ErrorCause::ContainerRemoved | ErrorCause::File(_) => None,
+            // A task is Rejected before its container exists, and Failed if that does not start.
+            _ => (state == TaskState::Failed).then_some(SpecSetting::Program),
         }
-        let patterns =
-            [("mount", SpecSetting::Mount), ("volume", SpecSetting::Mount), ("swappiness", SpecSetting::Resources)];
-        patterns.into_iter().find(|(word, _)| err.contains(word)).map(|(_, setting)| setting)
     }
 
     fn label(self) -> Text {
@@ -116,11 +118,11 @@ impl History<'_> {
                 (TaskState::Pending, Some(err)) if link == 0 && *desired <= TaskState::Complete => {
                     SpecSetting::from_scheduler_error(err).collect()
                 }
-                (TaskState::Failed, Some(err)) if err.ends_with("port is already allocated") => vec![SpecSetting::Port],
                 (TaskState::Failed | TaskState::Rejected, Some(err))
-                    if !self.failed_on_its_own(chain, link) && SpecSetting::from_container_error(err).is_some() =>
+                    if let Some(setting) = SpecSetting::from_container_error(*state, err.cause())
+                        && (setting == SpecSetting::Port || !self.failed_on_its_own(chain, link)) =>
                 {
-                    SpecSetting::from_container_error(err).into_iter().collect()
+                    vec![setting]
                 }
                 (TaskState::Complete | TaskState::Failed | TaskState::Rejected, _)
                 | (TaskState::Preparing, Some(_))

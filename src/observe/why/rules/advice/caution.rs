@@ -1,10 +1,10 @@
 //! What a suggested command can destroy. Every answer asks this module about its command, so no rule can omit the warning.
 
 use super::data;
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use crate::observe::storage::{DataMount, Scope};
 use crate::observe::why::base::context::Context;
-use crate::observe::why::base::finding::{argument, message_id, some_of};
+use crate::observe::why::base::finding::{message_id, some_of};
 use crate::observe::why::rules::cluster::forced::Lacking;
 use crate::observe::why::rules::cluster::node;
 use crate::observe::why::rules::services::stack;
@@ -206,13 +206,12 @@ pub(in crate::observe::why) fn data_losses(cx: &Context<'_>, line: &str) -> usiz
 
 /// Whether one of those is about this service.
 pub(in crate::observe::why) fn empties(cx: &Context<'_>, line: &str, service: &Service) -> bool {
-    let is_about_it =
-        |warning: &Text| argument(warning, "service").is_some_and(|it| it.to_string() == **service.name());
+    let is_about_it = |warning: &Text| warning.argument("service").is_some_and(|it| it.to_string() == **service.name());
     of(cx, line).iter().any(|warning| is_data_loss(warning) && is_about_it(warning))
 }
 
 fn is_data_loss(warning: &Text) -> bool {
-    matches!(message_id(warning), "caution_starts_empty" | "caution_new_volume")
+    matches!(message_id(warning), id::caution_starts_empty | id::caution_new_volume)
 }
 
 /// The service that a single command may move away from its data, and the host to which it can be pinned.

@@ -2,7 +2,7 @@
 
 use super::{node, quorum};
 use crate::engine::Duration;
-use crate::i18n::t;
+use crate::i18n::{id, t};
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, Level};
 use crate::observe::why::rules::networking::network;
@@ -30,7 +30,7 @@ fn join_once_free(cx: &Context<'_>, host: &Host) -> Option<String> {
 
 /// Extends the removal of a worker that has left, so that it joins again with its labels.
 pub(in crate::observe::why::rules) fn with_rejoin(cx: &Context<'_>, host: &Host, finding: Finding) -> Finding {
-    if !finding.is("cause_left") {
+    if !finding.is(id::cause_left) {
         return finding;
     }
     match join_command(cx, host) {

@@ -11,7 +11,7 @@ use crate::observe::why::rules::tasks::placement;
 use crate::swarm::network::{DATA_PORT, ESP_PROTOCOL, GOSSIP_PORT};
 use crate::swarm::object::{Availability, Node, NodeState, Role};
 use crate::swarm::world::cluster::NotStarted;
-use crate::swarm::world::{DaemonState, Host, SWARM_PORT};
+use crate::swarm::world::{DaemonState, Host, SWARM_PORT, StartBlocker};
 
 type Rule = fn(&Context<'_>, &Host) -> Option<Finding>;
 
@@ -152,7 +152,7 @@ fn locked(cx: &Context<'_>, host: &Host) -> Option<Finding> {
 
 /// A clock is so wrong that this host and a manager reject each other's certificates.
 fn wrong_clock(cx: &Context<'_>, host: &Host) -> Option<Finding> {
-    if matches!(&host.not_started, Some(NotStarted::Failed(error)) if error.contains("Root CA"))
+    if matches!(host.not_started, Some(NotStarted::Failed(_, StartBlocker::Root)))
         && let Some(finding) = root_out_of_date(cx, host, host)
     {
         return Some(finding);
@@ -218,14 +218,14 @@ fn expired_certificate(cx: &Context<'_>, host: &Host) -> Option<Finding> {
 }
 
 fn not_started(cx: &Context<'_>, host: &Host) -> Option<Finding> {
-    let Some(NotStarted::Failed(error)) = &host.not_started else { return None };
+    let Some(NotStarted::Failed(error, blocker)) = &host.not_started else { return None };
     // A restart helps only once the cause is gone.
     if let Some(cause) =
         log_full(cx, host).or_else(|| membership::removed(cx, host)).or_else(|| promotion_blocked(cx, host))
     {
         return Some(cause.quote(t!(evidence_status), [error]));
     }
-    let cause = match error.starts_with("manager stopped") {
+    let cause = match *blocker == StartBlocker::Manager {
         true => t!(cause_first_start_failed, node = host.name),
         false => t!(cause_swarm_not_started, node = host.name),
     };

@@ -1,7 +1,7 @@
 //! Rules about the managers' quorum.
 
 use super::{link, membership, node};
-use crate::i18n::{Text, ToText, t};
+use crate::i18n::{Text, ToText, id, t};
 use crate::net::HostId;
 use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
 use crate::observe::why::base::context::Context;
@@ -72,7 +72,7 @@ fn absence(cx: &Context<'_>, member: RaftMember<'_>, members: &[RaftMember<'_>])
         })
     };
     // `reconnecting` reports the members that only wait for TCP.
-    let own = node::out_of_contact(cx, host).filter(|finding| !finding.is("cause_tcp_backoff"));
+    let own = node::out_of_contact(cx, host).filter(|finding| !finding.is(id::cause_tcp_backoff));
     let own = own.or_else(|| node::log_full(cx, host).filter(|_| !member.is_up()));
     own.map(|finding| Finding { lead: None, ..finding }).or_else(|| link().filter(|_| cx.quorum.is_lost()))
 }
@@ -103,8 +103,8 @@ pub(in crate::observe::why) fn lost(cx: &Context<'_>) -> Option<Finding> {
     }
     let mut reasons = absences(cx);
     if let Some(together) = powered_off_together(cx) {
-        let first = reasons.iter().take_while(|reason| !reason.is("cause_powered_off")).count();
-        reasons.retain(|reason| !reason.is("cause_powered_off"));
+        let first = reasons.iter().take_while(|reason| !reason.is(id::cause_powered_off)).count();
+        reasons.retain(|reason| !reason.is(id::cause_powered_off));
         reasons.insert(first, together);
     }
     let repair = reasons.iter().find(|reason| reason.command.is_some()).cloned();

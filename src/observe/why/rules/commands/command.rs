@@ -2,7 +2,7 @@
 
 use super::{ping, refusal, waiting, write};
 use crate::engine::{Duration, Time};
-use crate::i18n::t;
+use crate::i18n::{id, t};
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{self, Finding, Severity, between, shortened};
 use crate::observe::why::rules::cluster::membership;
@@ -83,7 +83,7 @@ pub(in crate::observe::why) fn refused(cx: &Context<'_>, names: &[&str]) -> Opti
         None if command.changed => return None,
         None => write::with_fate(cx, command, had_no_leader(cx, command)).unwrap_or_else(|| unrecognised(cx, command)),
     };
-    if finding.is("cause_write_committed") {
+    if finding.is(id::cause_write_committed) {
         return None;
     }
     Some(Finding { typed_at: Some(command.started), ..with_output(cx, command, finding).rated(Severity::Warning) })

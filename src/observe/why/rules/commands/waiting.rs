@@ -1,9 +1,9 @@
 //! Rules for a command that was interrupted while it waited for services or nodes.
 
 use crate::docker::Awaited;
-use crate::i18n::t;
+use crate::i18n::{id, t};
 use crate::observe::why::base::context::{Command, Context};
-use crate::observe::why::base::finding::{Finding, Severity, argument, some_of};
+use crate::observe::why::base::finding::{Finding, Severity, some_of};
 use crate::observe::why::rules::cluster::{node, quorum};
 use crate::observe::why::rules::services::replicas::{self, Replicas};
 use crate::observe::why::rules::services::service;
@@ -61,8 +61,8 @@ fn reason(cx: &Context<'_>, command: &Command<'_>, service: &Service) -> Option<
         findings.retain(|finding| finding.severity == Severity::Error);
     }
     let first = findings.into_iter().min_by_key(|finding| finding.severity)?;
-    if first.is("cause_finished_not_restarted") {
-        let finding = Finding::warning(t!(cause_awaits_replica, task = argument(&first.cause, "task")?));
+    if first.is(id::cause_finished_not_restarted) {
+        let finding = Finding::warning(t!(cause_awaits_replica, task = first.cause.argument("task")?));
         let setting = if command.docker == "stack deploy" { "mode: replicated-job" } else { "--mode replicated-job" };
         return Some(finding.advise(t!(next_job_mode, setting, service = service.name())).run(cx.list_tasks(service)));
     }

@@ -10,6 +10,7 @@ use crate::observe::why::rules::cluster::{link, node};
 use crate::observe::why::rules::requests::request;
 use crate::observe::why::rules::tasks::failure::Failure;
 use crate::observe::words::docker_name_of;
+use crate::swarm::api::ErrorCause;
 use crate::swarm::network::{DATA_PORT, ESP_PROTOCOL, GOSSIP_PORT};
 use crate::swarm::object::{Network, Service, Task, TaskState};
 use crate::swarm::world::{Host, SWARM_PORT};
@@ -218,7 +219,7 @@ pub(in crate::observe::why::rules) fn no_ingress(cx: &Context<'_>) -> Finding {
 
 /// A task was rejected because its node's load balancer has no address.
 pub(in crate::observe::why::rules) fn no_address_for_node(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let service = failure.service.filter(|_| failure.error.contains("missing network attachments"))?;
+    let service = failure.service.filter(|_| failure.cause == Some(&ErrorCause::NoNodeAddress))?;
     let full = cx.networks().filter(|network| uses(service, network)).find_map(|network| exhausted(cx, network));
     Some(full.map_or_else(|| failure.repaired(), |finding| finding.rated(Severity::Error)))
 }

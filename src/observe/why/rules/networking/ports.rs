@@ -1,7 +1,7 @@
 //! Rules about the ports on which containers listen, and those that services publish.
 
 use super::{network, proxy};
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity, shortened, some_of};
 use crate::observe::why::rules::advice::change;
@@ -70,13 +70,13 @@ pub(in crate::observe::why::rules) fn closed(cx: &Context<'_>, container: &Conta
     let image = familiar(without_digest(&container.image));
     let ports = some_of(open(container));
     let inspect = owner.and_then(|service| cx.inspect(service));
-    let listens_elsewhere = finding.is("cause_wrong_target") || finding.is("cause_wrong_port");
+    let listens_elsewhere = finding.is(id::cause_wrong_target) || finding.is(id::cause_wrong_port);
     if listens_elsewhere && container.has_unknown_ports() {
         let finding = Finding::error(t!(cause_guessed_port, name, port, image, ports));
         return Some(finding.advise(t!(next_declare_port, image, port)).run(inspect));
     }
     let source = container.port_source();
-    let has_other_ports = listens_elsewhere || finding.is("cause_ports_swapped");
+    let has_other_ports = listens_elsewhere || finding.is(id::cause_ports_swapped);
     if has_other_ports && container.program.own && matches!(source, Source::Build | Source::StackFile) {
         let finding = Finding::error(t!(cause_port_not_exposed, name, port, ports, built = source == Source::Build));
         let advice = [t!(next_declare_port, image, port), t!(next_otherwise_use_port, ports)];
@@ -87,7 +87,7 @@ pub(in crate::observe::why::rules) fn closed(cx: &Context<'_>, container: &Conta
     if listens_elsewhere && container.spec() != &service.spec.task.api.container_spec {
         return Some(wrong_image.advise(t!(next_await_replacement)).run(cx.list_tasks(service)));
     }
-    let would_expose = finding.is("cause_wrong_target") && container.is_data_store() && WEB_PORTS.contains(&port);
+    let would_expose = finding.is(id::cause_wrong_target) && container.is_data_store() && WEB_PORTS.contains(&port);
     let finding = if would_expose { finding.advise(t!(next_check_image)).run(inspect) } else { finding };
     let mut images = change::earlier(cx, service).map(|old| &old.spec.task.image);
     if listens_elsewhere
@@ -112,7 +112,7 @@ pub(in crate::observe::why::rules) fn closed_to_proxy(
     if finding.is_guess() {
         return Some(finding.fact(t!(evidence_proxy_port, proxy, port)));
     }
-    if !finding.is("cause_wrong_port") || finding.lead.is_some() {
+    if !finding.is(id::cause_wrong_port) || finding.lead.is_some() {
         return Some(finding);
     }
     let finding = finding.after(t!(cause_proxy_wrong_port, proxy));

@@ -1,7 +1,7 @@
 //! Rules about reverse proxies, services that use the Docker API, and the labels by which Traefik finds its backends.
 
 use super::ports;
-use crate::i18n::t;
+use crate::i18n::{MessageId, id, t};
 use crate::observe::serving::Misdirection;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity, message_id, some_of};
@@ -146,23 +146,23 @@ fn ambiguous_network(cx: &Context<'_>, proxy: &Service, backend: &Service) -> Op
 }
 
 /// What a proxy notes on a request's path about its own errors, the most specific first.
-const PROXY_NOTES: [&str; 16] = [
-    "proxy_cached_at_start",
-    "proxy_cached_until",
-    "proxy_no_resolver",
-    "proxy_wrong_resolver",
-    "proxy_not_resolved",
-    "proxy_tls_mismatch",
-    "proxy_no_swarm_provider",
-    "proxy_provider_failed",
-    "proxy_container_labels",
-    "proxy_not_enabled",
-    "proxy_constrained",
-    "proxy_no_tasks",
-    "proxy_no_local_tasks",
-    "proxy_router_skipped",
-    "proxy_no_backend",
-    "proxy_no_router",
+const PROXY_NOTES: [MessageId; 16] = [
+    id::proxy_cached_at_start,
+    id::proxy_cached_until,
+    id::proxy_no_resolver,
+    id::proxy_wrong_resolver,
+    id::proxy_not_resolved,
+    id::proxy_tls_mismatch,
+    id::proxy_no_swarm_provider,
+    id::proxy_provider_failed,
+    id::proxy_container_labels,
+    id::proxy_not_enabled,
+    id::proxy_constrained,
+    id::proxy_no_tasks,
+    id::proxy_no_local_tasks,
+    id::proxy_router_skipped,
+    id::proxy_no_backend,
+    id::proxy_no_router,
 ];
 
 /// A proxy answered with an error because of its own configuration.
@@ -188,7 +188,9 @@ pub(in crate::observe::why::rules) fn misrouted(cx: &Context<'_>, trace: &Reques
     let is_current = container.runs() && !command::changed_since(cx, trace.begun);
     let logs = service.and_then(|service| cx.manager(&format!("docker service logs --tail 20 {}", service.name())));
     let finding = match service {
-        Some(service) if is_current && message_id(note).starts_with("proxy_cached") => {
+        Some(service)
+            if is_current && matches!(message_id(note), id::proxy_cached_at_start | id::proxy_cached_until) =>
+        {
             finding.advise(t!(next_replace_tasks)).run(cx.update(service, "--force"))
         }
         _ => finding.run(logs),

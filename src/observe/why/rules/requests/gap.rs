@@ -2,7 +2,7 @@
 
 use super::request::{diagnose, is_lost, is_target};
 use crate::engine::Time;
-use crate::i18n::t;
+use crate::i18n::{id, t};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::Finding;
 use crate::observe::why::rules::services::replicas;
@@ -20,7 +20,7 @@ pub(in crate::observe::why) fn failed_service<'a>(cx: &Context<'a>, trace: &Requ
 /// Explains a request that may be old. If the present state has no cause, an update or a drain at its time may be one.
 pub(in crate::observe::why) fn diagnose_past(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
     let finding = diagnose(cx, trace);
-    if !finding.is("cause_last_hop") {
+    if !finding.is(id::cause_last_hop) {
         return finding;
     }
     let Some(service) = failed_service(cx, trace) else { return finding };

@@ -2,9 +2,9 @@
 //! backend that has gone, an MTU or an address.
 
 use super::request::{last_hop, lost_during_update};
-use crate::i18n::{Text, t};
+use crate::i18n::{MessageId, Text, id, t};
 use crate::observe::why::base::context::Context;
-use crate::observe::why::base::finding::{Finding, Severity, argument, message_id};
+use crate::observe::why::base::finding::{CHAIN_MESSAGES, Finding, Severity, message_id};
 use crate::observe::why::rules::advice::change;
 use crate::observe::why::rules::cluster::node;
 use crate::observe::why::rules::networking::{network, ports};
@@ -31,7 +31,7 @@ pub(super) struct Attempt<'a> {
 
 impl Attempt<'_> {
     /// The last hop with this message.
-    pub(super) fn hop(&self, id: &str) -> Option<&Text> {
+    pub(super) fn hop(&self, id: MessageId) -> Option<&Text> {
         self.steps.iter().rev().map(|step| &step.description).find(|text| message_id(text) == id)
     }
 
@@ -107,13 +107,13 @@ fn dropped(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
         DropCause::Poor(..) => None,
         DropCause::Nobody(id, port) => {
             let gap = ports::publisher(cx, port).and_then(|(service, _)| lost_during_update(cx, service));
-            let is_drain = |gap: &Finding| message_id(&gap.cause) == "cause_drain_stops_first";
+            let is_drain = |gap: &Finding| message_id(&gap.cause) == id::cause_drain_stops_first;
             let unserved = ports::unserved(cx, host(id), port);
             // The wait for the replacements is only the drain's effect.
             let is_wait = |finding: &Finding| {
-                message_id(&finding.cause).starts_with("why_")
+                message_id(&finding.cause).is_in(CHAIN_MESSAGES)
                     || finding.lead.is_none()
-                    || message_id(&finding.cause) == "cause_awaiting_health"
+                    || message_id(&finding.cause) == id::cause_awaiting_health
             };
             unserved.filter(|finding| !(gap.as_ref().is_some_and(is_drain) && is_wait(finding))).or(gap)
         }
@@ -122,12 +122,12 @@ fn dropped(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
 }
 
 fn refused_port(attempt: &Attempt<'_>) -> Option<u16> {
-    argument(attempt.hop("why_hop_not_listening")?, "port")?.to_string().parse().ok()
+    attempt.hop(id::why_hop_not_listening)?.argument("port")?.to_string().parse().ok()
 }
 
 fn closed_port(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
-    if let Some(hop) = attempt.hop("why_hop_loopback_only") {
-        return ports::loopback_only(cx, server(cx, attempt)?, argument(hop, "port")?.to_string().parse().ok()?);
+    if let Some(hop) = attempt.hop(id::why_hop_loopback_only) {
+        return ports::loopback_only(cx, server(cx, attempt)?, hop.argument("port")?.to_string().parse().ok()?);
     }
     let backend = server(cx, attempt)?;
     let port = refused_port(attempt)?;
@@ -158,31 +158,31 @@ fn backend_gone(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
 
 fn ipv6(_: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     attempt
-        .hop("why_hop_ipv6")
+        .hop(id::why_hop_ipv6)
         .map(|_| Finding::error(t!(cause_ipv6_localhost)).advise(t!(next_use_ipv4)).run("look net".to_owned()))
 }
 
 fn idle_timeout(_: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
-    let timeout = argument(attempt.hop("why_hop_idle_timeout")?, "timeout")?;
+    let timeout = attempt.hop(id::why_hop_idle_timeout)?.argument("timeout")?;
     Some(Finding::error(t!(cause_idle_timeout, timeout)).advise(t!(next_keepalive)).run("look net".to_owned()))
 }
 
 fn oversized(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
-    attempt.hop("why_hop_mtu_exceeded")?;
+    attempt.hop(id::why_hop_mtu_exceeded)?;
     let used = server(cx, attempt)?.task()?.networks.iter().map(|each| &each.network);
     let mut used = used.filter(|each| {
-        each.subnet_of(attempt.to.0).is_some() || (each.spec.ingress && attempt.hop("why_hop_published").is_some())
+        each.subnet_of(attempt.to.0).is_some() || (each.spec.ingress && attempt.hop(id::why_hop_published).is_some())
     });
     Some(used.find_map(|each| network::mtu_too_large(cx, each))?.rated(Severity::Error))
 }
 
 fn overlapping_subnet(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
-    let name = argument(attempt.hop("why_hop_subnet_overlap")?, "network")?.to_string();
+    let name = attempt.hop(id::why_hop_subnet_overlap)?.argument("network")?.to_string();
     Some(network::covers_hosts(cx, cx.networks().find(|each| **each.name() == *name)?)?.rated(Severity::Error))
 }
 
 fn no_gateway(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
-    let (RequestSource::Container(at), _) = (attempt.from, attempt.hop("why_hop_no_gateway")?) else { return None };
+    let (RequestSource::Container(at), _) = (attempt.from, attempt.hop(id::why_hop_no_gateway)?) else { return None };
     let service = cx
         .owner(cx.container_at(at)?.1)
         .filter(|service| cx.networks_of(service).iter().any(|each| each.spec.internal))?;
@@ -221,7 +221,7 @@ fn stale_address(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
         return Some(Finding::error(cause).run(cx.inspect(service)));
     }
     change::removal(cx, |old| holds(&old.endpoint.vips)).or_else(|| {
-        attempt.hop("why_hop_unknown_peer")?;
+        attempt.hop(id::why_hop_unknown_peer)?;
         let finding = Finding::error(t!(cause_stale_address, address, network = overlay.name()));
         Some(finding.advise(t!(next_resolve_again)).run("look net".to_owned()))
     })

@@ -3,7 +3,7 @@
 use super::packet::{RULES, attempt, early_traffic, server};
 use super::{clients, gap, overload, timeout};
 use crate::engine::Duration;
-use crate::i18n::{Text, t};
+use crate::i18n::{MessageId, Text, id, t};
 use crate::observe::reach::{outcome_text, place_text};
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, Severity, message_id};
@@ -27,36 +27,36 @@ use std::sync::Arc;
 const RECENT: u64 = 100;
 
 /// The causes that the client removes by sending a different request.
-const CLIENT_MISTAKES: [&str; 13] = [
-    "cause_alias_elsewhere",
-    "cause_guessed_port",
-    "cause_ipv6_localhost",
-    "cause_last_hop",
-    "cause_name_outside",
-    "cause_not_a_service_name",
-    "cause_overlay_address",
-    "cause_own_loopback",
-    "cause_published_elsewhere",
-    "cause_published_port_inside",
-    "cause_similar_name",
-    "cause_unknown_name",
-    "cause_wrong_port",
+const CLIENT_MISTAKES: [MessageId; 13] = [
+    id::cause_alias_elsewhere,
+    id::cause_guessed_port,
+    id::cause_ipv6_localhost,
+    id::cause_last_hop,
+    id::cause_name_outside,
+    id::cause_not_a_service_name,
+    id::cause_overlay_address,
+    id::cause_own_loopback,
+    id::cause_published_elsewhere,
+    id::cause_published_port_inside,
+    id::cause_similar_name,
+    id::cause_unknown_name,
+    id::cause_wrong_port,
 ];
 
 /// The causes that keep a client out on purpose, or may.
-const BARRIERS: [&str; 8] = [
-    "cause_guess_not_published",
-    "cause_host_mode_port",
-    "cause_internal_network",
-    "cause_no_networks",
-    "cause_no_shared_network",
-    "cause_not_published",
-    "cause_own_name_without_network",
-    "cause_published_as_udp",
+const BARRIERS: [MessageId; 8] = [
+    id::cause_guess_not_published,
+    id::cause_host_mode_port,
+    id::cause_internal_network,
+    id::cause_no_networks,
+    id::cause_no_shared_network,
+    id::cause_not_published,
+    id::cause_own_name_without_network,
+    id::cause_published_as_udp,
 ];
 
 /// The causes that take away what a client had. They count as faults for as long as clients keep coming.
-const WITHDRAWALS: [&str; 3] = ["cause_port_unpublished", "cause_scaled_to_zero", "cause_service_removed"];
+const WITHDRAWALS: [MessageId; 3] = [id::cause_port_unpublished, id::cause_scaled_to_zero, id::cause_service_removed];
 /// The time in which a typed command sends its request.
 const SENDING_TAKES: Duration = Duration::from_secs(5);
 
@@ -104,8 +104,9 @@ pub(in crate::observe::why::rules) fn failed_lookups(
 /// The newest selected request that failed, if it would still fail.
 pub(in crate::observe::why) fn current_failure(cx: &Context<'_>, selects: Selector<'_>) -> Option<Finding> {
     // A port check has succeeded, although the lab resets its connection.
-    let is_port_check =
-        |trace: &RequestTrace| attempt(cx, trace).is_some_and(|attempt| attempt.hop("why_hop_host_listener").is_some());
+    let is_port_check = |trace: &RequestTrace| {
+        attempt(cx, trace).is_some_and(|attempt| attempt.hop(id::why_hop_host_listener).is_some())
+    };
     let trace = newest_failure(cx, &|trace| selects(trace) && !is_port_check(trace))?;
     // A host that is off now was on when it sent the request, so that is not why the request failed.
     let is_sender_off = client(cx, &trace).is_some_and(|(host, _)| node::powered_off(cx, host).is_some());
@@ -114,7 +115,7 @@ pub(in crate::observe::why) fn current_failure(cx: &Context<'_>, selects: Select
     }
     let finding = Some(diagnose(cx, &trace)).filter(|finding| finding.severity <= Severity::Error)?;
     // No rule confirms what the last hop met, so after a change it may be over. The probes find what fails now.
-    if finding.is("cause_last_hop") && command::changed_since(cx, trace.begun) {
+    if finding.is(id::cause_last_hop) && command::changed_since(cx, trace.begun) {
         return None;
     }
     if is_superseded(cx, &trace) {
@@ -258,7 +259,7 @@ pub(in crate::observe::why) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) 
         _ => attempt(cx, trace).and_then(|attempt| RULES.iter().find_map(|rule| rule(cx, &attempt))),
     };
     // A removal does not explain a request that failed before it.
-    let found = found.filter(|own| !own.is("cause_service_removed") || !change::has_removal_since(cx, trace.begun));
+    let found = found.filter(|own| !own.is(id::cause_service_removed) || !change::has_removal_since(cx, trace.begun));
     let mut finding = found.unwrap_or_else(|| {
         let last = cx.world.env.requests().paths(trace.number).last().and_then(|steps| steps.last());
         let outcome = trace.outcome.as_ref().map_or_else(|| t!(answer_no_response_yet), outcome_text);
@@ -273,11 +274,11 @@ pub(in crate::observe::why) fn diagnose(cx: &Context<'_>, trace: &RequestTrace) 
 /// The client gave up while the request was waiting in its server, or for room in the backlog.
 fn waited_too_long(cx: &Context<'_>, trace: &RequestTrace) -> Option<Finding> {
     let attempt = attempt(cx, trace).filter(|attempt| has_failed(trace) && attempt.cause().is_none())?;
-    let hop = attempt.hop("load_hop_unfinished").or_else(|| attempt.hop("load_hop_backlog_full"))?;
+    let hop = attempt.hop(id::load_hop_unfinished).or_else(|| attempt.hop(id::load_hop_backlog_full))?;
     let current = server(cx, &attempt).and_then(|container| overload::of_container(cx, container));
     let name = &attempt.steps.last()?.location;
     Some(current.unwrap_or_else(|| {
-        let cause = match attempt.hop("load_hop_waiting") {
+        let cause = match attempt.hop(id::load_hop_waiting) {
             Some(waiting) => t!(cause_served_too_slowly, name, detail = Text::join([waiting, hop], ". ")),
             None => t!(cause_served_too_slowly, name, detail = hop),
         };
@@ -321,8 +322,8 @@ fn has_recovered(cx: &Context<'_>, trace: &RequestTrace) -> bool {
             let (outcome, walk) =
                 follow(cx.world.hosts(), &cx.world.env, trace.from, (*address, *port), trace.entry, false);
             let had = |id| attempt(cx, trace).is_some_and(|attempt| attempt.hop(id).is_some());
-            let is_too_large = had("why_hop_mtu_exceeded") && walk.narrow.is_some();
-            matches!(outcome, PacketOutcome::Taken { .. }) && !is_too_large && !had("why_hop_idle_timeout")
+            let is_too_large = had(id::why_hop_mtu_exceeded) && walk.narrow.is_some();
+            matches!(outcome, PacketOutcome::Taken { .. }) && !is_too_large && !had(id::why_hop_idle_timeout)
         }
     }
 }
@@ -363,7 +364,7 @@ fn answered(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
 
 fn source_replaced(cx: &Context<'_>, trace: &RequestTrace, service: &Service) -> Option<Finding> {
     let Some(Outcome::Answered(page)) = &trace.outcome else { return None };
-    attempt(cx, trace)?.hop("why_hop_published").filter(|_| service.needs_ingress())?;
+    attempt(cx, trace)?.hop(id::why_hop_published).filter(|_| service.needs_ingress())?;
     let finding = Finding::note(t!(cause_source_masked, service = service.name(), address = page.seen));
     Some(finding.advise(t!(next_host_mode)).run("look net".to_owned()))
 }

@@ -2,17 +2,17 @@
 
 use super::service;
 use crate::engine::Duration;
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use crate::net::HostId;
 use crate::observe::storage::{DataMount, Scope, is_shared};
 use crate::observe::why::base::context::Context;
-use crate::observe::why::base::finding::{Finding, Level, Severity, between, shortened, some_of};
+use crate::observe::why::base::finding::{Finding, Level, Severity, shortened, some_of};
 use crate::observe::why::rules::advice::{change, data};
 use crate::observe::why::rules::cluster::node;
 use crate::observe::why::rules::tasks::failure::{self, Failure};
 use crate::observe::why::rules::tasks::placement;
 use crate::shell::quote;
-use crate::swarm::api::Mount;
+use crate::swarm::api::{ErrorCause, Mount, MountFailure};
 use crate::swarm::daemon::engine::filesystem::is_within;
 use crate::swarm::daemon::engine::{Container, DataPhase, Refusal};
 use crate::swarm::daemon::image::facts::data::Store;
@@ -386,7 +386,7 @@ pub(super) fn overlapping_update(cx: &Context<'_>, service: &Service) -> Option<
 /// A server is creating its database.
 pub(super) fn first_start(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let mut findings = cx.running(service).into_iter().filter_map(|(_, container)| data_not_open(cx, container));
-    findings.find(|finding| finding.is("cause_initialising"))
+    findings.find(|finding| finding.is(id::cause_initialising))
 }
 
 /// A server does not listen, because it has not opened its data yet.
@@ -425,13 +425,12 @@ fn options_differ(cx: &Context<'_>, service: &Service, mount: &Mount) -> Option<
 
 /// A volume's device or file server could not be mounted.
 pub(in crate::observe::why::rules) fn mount_failed(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let detail = between(failure.error, "failed to mount local volume: ", "\n")?;
+    let MountFailure::Device { device, server, reason } = failure.mount()? else { return None };
     if let Some(finding) = failure.service.and_then(|service| stale_options(cx, service)) {
         return Some(finding.rated(Severity::Error));
     }
-    let (device, reason) = (between(detail, "mount ", ":/var/lib/docker")?, detail.rsplit(": ").next()?);
     let (name, node, device) = (failure.name, &failure.host.name, shortened(device, 50));
-    let cause = match between(detail, "addr=", ":").and_then(|address| address.split(',').next()) {
+    let cause = match server {
         Some(server) => t!(cause_nfs_mount, name, node, server, reason),
         None => t!(cause_device_mount, name, node, device, reason),
     };
@@ -440,10 +439,8 @@ pub(in crate::observe::why::rules) fn mount_failed(cx: &Context<'_>, failure: &F
 
 /// A rollback has restored a spec whose secret or config has been removed.
 pub(in crate::observe::why::rules) fn file_removed(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let spec = &failure.task?.spec.api.container_spec;
-    let secrets = spec.secrets.iter().map(|secret| ("secret", &secret.id, &secret.name));
-    let mut files = secrets.chain(spec.configs.iter().map(|config| ("config", &config.id, &config.name)));
-    let (kind, _, file) = files.find(|(_, id, _)| failure.error.contains(&format!("{id} not found")))?;
+    let ErrorCause::File(lacking) = failure.cause? else { return None };
+    let (kind, file) = (lacking.kind.noun(), lacking.removed.as_ref()?);
     Some(Finding::error(t!(cause_file_removed, name = failure.name, kind, file)))
 }
 

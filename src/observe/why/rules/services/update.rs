@@ -1,9 +1,9 @@
 //! Rules about updates and rollbacks, and about what they leave undone.
 
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use crate::observe::release::{Progress, Release, ReleaseState, Stall};
 use crate::observe::why::base::context::Context;
-use crate::observe::why::base::finding::{Finding, Level, Severity, argument, message_id};
+use crate::observe::why::base::finding::{Finding, Level, Severity, message_id};
 use crate::observe::why::chain::services::rollout;
 use crate::observe::why::chain::tasks::pending;
 use crate::observe::why::rules::advice::{caution, change};
@@ -79,7 +79,7 @@ pub(in crate::observe::why::rules) fn after_monitor(
     let is_old_failure = |old: &Task| rollout::is_outdated(old, service) && old.status.state == TaskState::Failed;
     let applies = is_complete
         && has_changed
-        && !finding.is("cause_unhealthy_without_callee")
+        && !finding.is(id::cause_unhealthy_without_callee)
         && finding.severity == Severity::Error
         && config.max_failure_ratio_bits == 0
         && !rollout::is_outdated(task, service)
@@ -149,23 +149,26 @@ pub(in crate::observe::why) fn status(cx: &Context<'_>, service: &Service) -> Op
 /// Whether a finding only says that a rollout is paused or waits. The error of a task then says more.
 pub(super) fn is_status(finding: &Finding) -> bool {
     let is_pause = finding.severity == Severity::Warning && finding.lead == Some(t!(cause_update_paused_by));
-    is_pause || ["cause_update_paused", "cause_stalled", "why_update_awaits_task"].iter().any(|id| finding.is(id))
+    is_pause
+        || [id::cause_update_paused, id::cause_stalled, id::why_update_awaits_task]
+            .contains(&message_id(&finding.cause))
 }
 
 /// Whether a finding says that a release is stalled.
 pub(in crate::observe::why) fn is_stall(finding: &Finding) -> bool {
-    finding.is("cause_stalled") || finding.lead.as_ref().is_some_and(|lead| message_id(lead) == "cause_stalled_by_task")
+    finding.is(id::cause_stalled)
+        || finding.lead.as_ref().is_some_and(|lead| message_id(lead) == id::cause_stalled_by_task)
 }
 
 /// Whether it says so of this service.
 pub(in crate::observe::why) fn is_stall_of(finding: &Finding, service: &str) -> bool {
-    let mut names = finding.lead.iter().chain([&finding.cause]).filter_map(|text| argument(text, "service"));
+    let mut names = finding.lead.iter().chain([&finding.cause]).filter_map(|text| text.argument("service"));
     is_stall(finding) && names.next().is_some_and(|name| name.to_string() == service)
 }
 
 /// Whether a finding says that Swarm has rolled an update back.
 pub(in crate::observe::why) fn is_rollback_report(finding: &Finding) -> bool {
-    finding.lead.iter().chain([&finding.cause]).any(|text| message_id(text) == "cause_rolled_back")
+    finding.lead.iter().chain([&finding.cause]).any(|text| message_id(text) == id::cause_rolled_back)
 }
 
 /// Why the task that stopped a release failed, if a rule knows.

@@ -2,7 +2,7 @@
 
 use super::failure::{self, Failure};
 use crate::engine::{Duration, Time};
-use crate::i18n::t;
+use crate::i18n::{id, t};
 use crate::observe::needs::{self, Need};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity, some_of};
@@ -82,7 +82,7 @@ fn explain(cx: &Context<'_>, container: &Container, trace: &RequestTrace) -> Opt
         return Some(finding);
     };
     let finding = finding.fact(t!(evidence_variable, variable, name));
-    if finding.is("cause_unknown_name") {
+    if finding.is(id::cause_unknown_name) {
         return Some(finding.advise(t!(next_correct_host_variable, variable)));
     }
     Some(finding)
@@ -149,7 +149,7 @@ pub(in crate::observe::why::rules) fn with_database_variable(
     let variable = &database.variable;
     let Url { host, port, .. } = Url::parse(url);
     let finding = finding.fact(t!(evidence_variable, variable, name = host));
-    if !finding.is("cause_unknown_name") && !matches!(host.as_str(), "localhost" | "127.0.0.1") {
+    if !finding.is(id::cause_unknown_name) && !matches!(host.as_str(), "localhost" | "127.0.0.1") {
         return finding;
     }
     let finding = finding.advise(t!(next_correct_host_variable, variable));

@@ -4,7 +4,7 @@ use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::Finding;
-use crate::swarm::object::{NodeState, Service, TaskState};
+use crate::swarm::object::{NodeState, Service, StatusReason, TaskState};
 use crate::swarm::store::ChangeReason;
 use crate::swarm::world::Fault;
 use crate::swarm::world::record::TraceEvent;
@@ -43,7 +43,7 @@ fn eviction_at<'a>(cx: &Context<'a>, stop: usize) -> Option<Eviction<'a>> {
         let reason = match history.event_at(index) {
             TraceEvent::Node { name, availability: Some("drain"), .. } if name == node => Reason::Drained,
             TraceEvent::Node { name, state: NodeState::Down, .. } if name == node => Reason::Down,
-            TraceEvent::NodeWanted { name, change } if name == node && change.contains("label") => Reason::Relabelled,
+            TraceEvent::NodeWanted { name, change } if name == node && change.has_label() => Reason::Relabelled,
             _ => return None,
         };
         Some(Eviction { reason, node, index })
@@ -71,8 +71,7 @@ pub(in crate::observe::why) fn recent(cx: &Context<'_>, service: &Service) -> Op
 fn marked_down(cx: &Context<'_>, node: &str, index: usize) -> Finding {
     let history = &cx.history;
     let time = history.records[index].at;
-    let has_left =
-        matches!(history.event_at(index), TraceEvent::Node { message, .. } if !message.contains("heartbeat"));
+    let has_left = matches!(history.event_at(index), TraceEvent::Node { reason: StatusReason::None, .. });
     let finding = Finding::note(t!(cause_evicted_as_down, node, time, has_left));
     let Some(fault) = history.chain(index).into_iter().find_map(|link| history.fault(link)) else { return finding };
     // A longer heartbeat period saves only the tasks that outlive the fault.

@@ -3,7 +3,7 @@
 use super::failure::{self, Failure, Rule};
 use super::{dependency, running};
 use crate::engine::{Duration, Time};
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use crate::observe::log_errors::{abridged, earlier_cause};
 use crate::observe::reach::readable;
 use crate::observe::why::base::context::Context;
@@ -60,8 +60,8 @@ pub(super) fn explain(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding
 pub(in crate::observe::why) fn diagnose(cx: &Context<'_>, name: &str) -> Option<Vec<Finding>> {
     let mut containers = cx.hosts().flat_map(|host| host.engine.containers.values().map(move |each| (host, each)));
     let (host, container) = containers.find(|(_, container)| *container.name == *name)?;
-    let error = container.error.as_deref().unwrap_or_default();
-    let failure = Failure { name, service: None, task: None, host, container: Some(container), error };
+    let (error, cause) = container.error.as_ref().map_or(("", None), |error| (&*error.message, Some(&error.cause)));
+    let failure = Failure { name, service: None, task: None, host, container: Some(container), error, cause };
     let is_own_failure = !container.runs() && !failure::was_stopped_from_outside(cx, container);
     let found = is_own_failure.then(|| failure::apply(cx, &failure)).flatten();
     let is_client = |trace: &_| request::client(cx, trace).is_some_and(|(_, other)| other.id == container.id);
@@ -270,7 +270,7 @@ fn line_endings(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     }
     let gaps = &failure.container?.runtime.gaps;
     let path = gaps.iter().find_map(|(_, gap)| match gap {
-        Gap::Assumed(Text::Message("container_script_crlf", arguments)) => Some(arguments.first()?.1.clone()),
+        Gap::Assumed(Text::Message(id::container_script_crlf, arguments)) => Some(arguments.first()?.1.clone()),
         _ => None,
     })?;
     Some(Finding::error(t!(cause_script_crlf, name = failure.name, path)).advise(t!(next_convert_crlf)))
@@ -384,5 +384,5 @@ fn exit_code(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
 
 /// Whether a task failed only because another service was not ready yet.
 pub(in crate::observe::why::rules) fn is_start_order(finding: &Finding) -> bool {
-    matches!(message_id(&finding.cause), "cause_started_too_early" | "cause_traffic_before_ready")
+    matches!(message_id(&finding.cause), id::cause_started_too_early | id::cause_traffic_before_ready)
 }

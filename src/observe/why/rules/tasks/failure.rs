@@ -12,7 +12,7 @@ use crate::observe::why::rules::networking::network;
 use crate::observe::why::rules::services::storage;
 use crate::observe::words::docker_name_of;
 use crate::shell::quote;
-use crate::swarm::api::ErrorCause;
+use crate::swarm::api::{ErrorCause, ExecProblem, MountFailure};
 use crate::swarm::daemon::engine::networking::bound_ports;
 use crate::swarm::daemon::engine::{Container, ContainerState};
 use crate::swarm::daemon::health::HealthStatus;
@@ -35,9 +35,14 @@ pub(in crate::observe::why::rules) struct Failure<'a> {
     pub(super) container: Option<&'a Container>,
     /// Docker's error. Empty if the program exited with code 0.
     pub(in crate::observe::why::rules) error: &'a str,
+    pub(in crate::observe::why::rules) cause: Option<&'a ErrorCause>,
 }
 
 impl Failure<'_> {
+    pub(in crate::observe::why::rules) fn mount(&self) -> Option<&MountFailure> {
+        if let ErrorCause::Mount(failure) = self.cause? { Some(failure) } else { None }
+    }
+
     /// The finding of a rule that recognises the error, but whose cause is gone.
     pub(in crate::observe::why::rules) fn repaired(&self) -> Finding {
         let finding = Finding::note(t!(cause_repaired, name = self.name, node = self.host.name));
@@ -98,15 +103,14 @@ fn failure_of<'a>(cx: &Context<'a>, service: &'a Service, task: &'a Task) -> Opt
     if !has_failed || has_ended_from_outside(cx, task) {
         return None;
     }
-    let error = task.status.err.as_deref().unwrap_or_default();
-    Some(Failure { name: service.name(), service: Some(service), task: Some(task), host, container, error })
+    let (error, cause) = (task.status.err.as_deref().unwrap_or_default(), task.error_cause());
+    Some(Failure { name: service.name(), service: Some(service), task: Some(task), host, container, error, cause })
 }
 
 /// Like [`was_stopped_from_outside`], and also for a container that a user or a restart of its daemon has removed.
 pub(in crate::observe::why::rules) fn has_ended_from_outside(cx: &Context<'_>, task: &Task) -> bool {
-    let error = task.status.err.as_deref().unwrap_or_default();
     match cx.container_of(task) {
-        _ if error.contains("No such container") => true,
+        _ if task.error_cause() == Some(&ErrorCause::ContainerRemoved) => true,
         Some(container) => was_stopped_from_outside(cx, container),
         None => matches!(task.error_cause(), Some(ErrorCause::Exited { .. })),
     }
@@ -239,7 +243,7 @@ pub(super) fn on_other_node(cx: &Context<'_>, service: &Service, task: &Task, ol
 }
 
 fn missing_bind_source(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let (path, host) = (between(failure.error, "bind source path does not exist: ", "\n")?, failure.host);
+    let (MountFailure::NoSource(path), host) = (failure.mount()?, failure.host) else { return None };
     if host.engine.paths.has(path) {
         return Some(failure.repaired());
     }
@@ -291,13 +295,12 @@ fn can_be_pinned(cx: &Context<'_>, service: &Service, host: &Host) -> bool {
 }
 
 fn relative_path(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let path = between(failure.error, "must be an absolute path: ", "\n")?;
+    let MountFailure::RelativePath(path) = failure.mount()? else { return None };
     Some(Finding::error(t!(cause_relative_path, name = failure.name, path)).advise(t!(next_absolute_path)))
 }
 
 fn port_taken(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let (_, port) = between(failure.error, "Bind for ", " failed")?.rsplit_once(':')?;
-    let (port, host) = (port.parse::<u16>().ok()?, failure.host);
+    let (&ErrorCause::PortAllocated(port), host) = (failure.cause?, failure.host) else { return None };
     let holds =
         |container: &&Container| container.runs() && bound_ports(container).any(|bound| bound.published == port);
     let Some(holder) = host.engine.containers.values().find(holds) else { return Some(failure.repaired()) };
@@ -307,12 +310,12 @@ fn port_taken(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
 }
 
 fn disk_full(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let is_recognised = failure.task.and_then(Task::error_cause) == Some(&ErrorCause::DiskFull);
+    let is_recognised = failure.cause == Some(&ErrorCause::DiskFull);
     is_recognised.then(|| node::disk_full(cx, failure.host).unwrap_or_else(|| failure.repaired()))
 }
 
 fn pool_overlaps(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let (task, host) = (failure.task.filter(|_| failure.error.contains("Pool overlaps"))?, failure.host);
+    let (task, host) = (failure.task.filter(|_| failure.cause == Some(&ErrorCause::PoolOverlaps))?, failure.host);
     let overlap = task.networks.iter().find_map(|attachment| {
         let own = &attachment.network;
         let subnet = own.allocated.as_ref()?.pools.first()?.subnet;
@@ -342,41 +345,35 @@ fn leftover_network(cx: &Context<'_>, task: &Task, host: &Host) -> Option<Findin
 }
 
 fn executable(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let (program, name) = (between(failure.error, "exec: \"", "\": ")?, failure.name);
-    let program = shortened(program, 60);
-    let finding = match () {
-        () if failure.error.contains("is a directory") => Finding::error(t!(cause_program_is_directory, name, program)),
-        () if failure.error.contains("permission denied") => {
-            Finding::error(t!(cause_not_executable, name, program)).advise(t!(next_chmod))
-        }
-        () if program.contains(' ') => {
+    let ErrorCause::Exec(exec) = failure.cause? else { return None };
+    let (program, name) = (shortened(&exec.program, 60), failure.name);
+    let finding = match exec.problem {
+        ExecProblem::Directory => Finding::error(t!(cause_program_is_directory, name, program)),
+        ExecProblem::NotExecutable => Finding::error(t!(cause_not_executable, name, program)).advise(t!(next_chmod)),
+        ExecProblem::NotFound if program.contains(' ') => {
             Finding::error(t!(cause_command_one_word, name, program)).advise(t!(next_split_command))
         }
-        () if program.starts_with('-') => {
+        ExecProblem::NotFound if program.starts_with('-') => {
             Finding::error(t!(cause_option_as_command, name, program)).advise(t!(next_options_first))
         }
-        () => Finding::error(t!(cause_no_program, name, program)).advise(t!(next_check_command)),
+        ExecProblem::NotFound => Finding::error(t!(cause_no_program, name, program)).advise(t!(next_check_command)),
     };
     Some(finding.run(failure.service.and_then(|service| cx.inspect(service))))
 }
 
 fn unknown_user(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let starts = ["unable to find user ", "unable to find group "];
-    let user = starts.iter().find_map(|start| between(failure.error, start, ":"))?;
+    let ErrorCause::UnknownAccount(user) = failure.cause? else { return None };
     let finding = Finding::error(t!(cause_unknown_user, name = failure.name, user)).advise(t!(next_numeric_user));
     Some(finding.for_example(failure.service, "--user UID"))
 }
 
 fn host_sysctl(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let key =
-        between(failure.error, "sysctl \"", "\"").filter(|_| failure.error.contains("separate kernel namespace"))?;
+    let ErrorCause::HostSysctl(key) = failure.cause? else { return None };
     Some(Finding::error(t!(cause_host_sysctl, name = failure.name, key)).advise(t!(next_sysctl_on_nodes)))
 }
 
 fn file_onto_directory(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
-    let is_recognised = failure.error.contains("mount a directory onto a file");
-    let (path, target) =
-        (between(failure.error, "mount src=", ",").filter(|_| is_recognised)?, between(failure.error, "dst=", ",")?);
+    let MountFailure::WrongType { source: path, target } = failure.mount()? else { return None };
     let finding = Finding::error(t!(cause_mount_kind, name = failure.name, path, target, node = failure.host.name));
     let exists = failure.host.engine.paths.has(path);
     Some(finding.run(cx.on(failure.host, &format!("ls -l {}", quote(path))).filter(|_| exists)))

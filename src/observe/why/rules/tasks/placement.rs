@@ -1,6 +1,6 @@
 //! Rules for a task that no node can take, and for replicas that are spread unevenly.
 
-use crate::i18n::{Text, t};
+use crate::i18n::{Text, id, t};
 use crate::observe::decision::{self, Placement};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::Line;
@@ -195,7 +195,7 @@ pub(in crate::observe::why::rules) fn unsatisfiable(
     };
     let has_wrong_key = matches!(
         message_id(&finding.cause),
-        "cause_pending_unknown_key" | "cause_pending_not_engine_label" | "cause_pending_engine_label"
+        id::cause_pending_unknown_key | id::cause_pending_not_engine_label | id::cause_pending_engine_label
     );
     let Some((old, new)) = written.zip(corrected(cx, failing)).filter(|_| has_wrong_key) else { return Some(finding) };
     let flags = format!("--constraint-rm {} --constraint-add {}", quote(old), quote(&new.to_string()));
