@@ -18,11 +18,11 @@ images_log_plugin = plugin { $name } is assumed to be a log driver; its settings
 
 # Explanations of failed pulls.
 
-images_why_registry_unreachable = { $node } could not connect to the registry at { $registry }, and this task does not retry its pull. Once the registry is reachable, run `docker service update --force { $service }`.
+images_why_registry_unreachable = { $node } could not connect to the registry at { $registry }, and this task does not retry its pull. For the repair, run `why { $service }`.
 images_why_connection_failed = { $node } could not connect to the registry at { $registry }. The error was final, so the task was rejected.
 images_why_registry_status = The registry { $registry } answered with an error, so the task was rejected.
-images_why_not_pushed = { $image } was built or tagged locally and is not in its registry, so { $node } cannot pull it. Upload it with `docker push`.
-images_why_no_credentials = { $node } pulled without credentials, because `docker login` applies only to the client. Forward them with `docker service update --with-registry-auth { $service }`.
+images_why_not_pushed = { $image } was built or tagged locally and has not been pushed to its registry, so { $node } cannot pull it.
+images_why_no_credentials = { $node } pulled without credentials, because `docker login` applies only to the client, and { $service } was deployed without --with-registry-auth.
 images_data_shared = two servers of { $image } use { $folder } at once; the damage that this does to their data is not modelled
 images_misspelt = { $name } is taken for a misspelling of { $intended }, so it cannot be pulled; if it exists, run `image { $name } ok`
 evidence_similar_image = A well-known image has a similar name: { $intended }.
@@ -74,7 +74,7 @@ loss_new_hostname = it files its data under its hostname, and each task gets a n
 loss_fix_persistence = remove `--save ""`, or add `--appendonly yes`
 loss_fix_hostname = give the service a fixed `hostname`
 next_keep_data_by = To keep the data from now on, { $fix }.
-evidence_anonymous_copy = Copy the old files now if you need them. Until Swarm removes the old task, they are on { $node } in { $path }
+evidence_anonymous_copy = The old files can be copied only until Swarm removes the old task. They are on { $node } in { $path }
 shutdown_race_on_failure = on Docker, a race decides whether a task that a shutdown has stopped is restarted under `on-failure`; the lab shows one of the two outcomes
 shutdown_race_volumes = on Docker, a race decides whether a shutdown deletes the anonymous volumes of tasks, so their data may or may not remain on the node; a new task gets a new volume either way
 cause_data_elsewhere = { $service } runs without its data: it has opened another database on { $node }. The earlier one is in `{ $source }` on { $origin }.

@@ -25,12 +25,29 @@ answer_piped = `why` reads the rest of the line, so it took `{ $name }` for a su
 answer_warning = Warning: { $warning }
 caution_force_new_cluster = this cannot be undone. { $node } becomes the only manager, and every change that its Raft log lacks is lost. Back up /var/lib/docker/swarm first.
 caution_manager_leaves = this deletes the Raft log of { $node }, and removes its tasks with their anonymous volumes.
-caution_worker_leaves = this removes the tasks on { $node } with their anonymous volumes. The host joins again as a new node, without labels.
+caution_worker_leaves = this removes the tasks on { $node } with their anonymous volumes. If the host joins again, it is a new node without labels.
 caution_daemon_restarts = this removes the containers of the tasks on { $node }, and may delete their anonymous volumes.
 caution_prune = this removes { $services }, with any data in anonymous volumes.
-caution_added_volume = this discards the volume that the update added at { $path }.
-caution_new_volume = this replaces the tasks of { $service }, and the new ones start without the data in { $path }. Copy it first.
-caution_data_stays = this replaces the tasks of { $service }. One that starts on another node leaves its data in { $source } behind.
+caution_added_volume = this discards the anonymous volume at { $path }, which { $service } got from the image { $image }.
+caution_new_volume = { $by_hand ->
+    [true] an update of { $service } replaces its tasks
+   *[false] this replaces the tasks of { $service }
+}, and the new ones start without the data in { $path }. Copy it first.
+caution_data_stays = { $by_hand ->
+    [true] an update of { $service } replaces its tasks
+   *[false] this replaces the tasks of { $service }
+}. One that starts on another node leaves its data in { $source } behind.
+caution_fewer_managers = without { $node } as a manager, the quorum survives { $spare ->
+    [0] no failure
+    [one] only 1 failure
+   *[other] only { $spare } failures
+}.
+caution_deletes_volume = removing the volume { $volume } deletes the data of { $services }.
+caution_volume_stays = the data of { $service } in { $source } stays on its node. A new task on another node starts without it.
+caution_removes_data = this removes tasks of { $service }, and their data in { $path } is lost. Copy it first.
+caution_may_move = this replaces the tasks of { $services } on { $node }. One that starts on another node leaves its data behind.
+caution_strands_data = this leaves the data of { $services } behind on { $node }. A task on another node starts without it.
+caution_ends_tasks = this ends the tasks of { $services } on { $node }, and the data in their anonymous volumes is lost. Copy it first.
 next_setting = This is a setting, not a fault. To review it:
 cause_stops_first = The { $kind } of { $service } stops { $count } of its { $desired } replicas at a time, before their replacements start (--{ $kind }-parallelism { $parallelism }, --{ $kind }-order stop-first).
 cause_starts_first = { $service } runs { $running } containers, because its { $kind } starts new tasks before it stops the old ones (--{ $kind }-order start-first, --{ $kind }-parallelism { $parallelism }).

@@ -3,7 +3,7 @@
 why_name_service_removed = Service { $service } no longer exists:
 why_name_scaled_to_zero = Service { $service } is scaled to 0 replicas:
 why_name_no_tasks = Service { $service } has no running tasks. Run `why { $service }` for details.
-why_port_never_published = No service publishes port { $port }. To publish it, create a service with `--publish { $port }:PORT`.
+why_port_never_published = No service publishes port { $port }.
 why_port_service_removed = Port { $port } was published by service { $service }, which no longer exists:
 why_port_unpublished = Service { $service } no longer publishes port { $port }:
 why_port_scaled_to_zero = Port { $port } is published by service { $service }, which is scaled to 0 replicas:

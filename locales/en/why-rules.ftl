@@ -161,6 +161,7 @@ evidence_daemon_config = The configuration is invalid: { $error }.
 next_correct_daemon_config = Correct /etc/docker/daemon.json, then restart Docker on that host.
 cause_name_lost = The name { $name } does not resolve on { $nodes }, because the endpoint mode was changed to vip while the service ran. Only the first task on a network registers a virtual IP in DNS.
 next_stop_all_tasks = Stop all tasks of the service once, or remove it and create it again. --force does not help.
+next_create_global_again = Remove the service, wait until its tasks have stopped, and create it again. A global service cannot be scaled to 0, and --force does not help.
 next_save_data_and_stop_all_tasks = Back up the data of the service, because new tasks may start without it. Then scale the service to 0 and back. --force does not help.
 cause_name_keeps_vip = On { $nodes }, the name { $name } also resolves to a former virtual IP, because the endpoint mode was changed to dnsrr while the service ran.
 next_restart_daemons = Restart Docker on each of those nodes, one at a time. Removing the service does not clear the address.
@@ -204,6 +205,8 @@ cause_pending_contradiction = No node satisfies all constraints of { $service } 
 cause_pending_not_engine_label = No node satisfies the constraint { $constraint } of { $service }. The label is a node label, so the key must start with node.labels.
 cause_pending_unknown_key = No node satisfies the constraint { $constraint } of { $service }, because { $key } is not a node attribute. A label is written node.labels.NAME.
 cause_pending_node_id = { $service } is constrained to a node ID that no node has. A host gets a new ID each time it joins.
+cause_new_node = { $node } has joined again as a new node, with a new ID and without its labels. It no longer satisfies the constraint { $constraint } of { $service }.
+cause_pending_host_gone = { $service } cannot be scheduled: { $node } has its data but is no longer in the swarm, and no other node satisfies its constraints.
 cause_pending_constraint = { $service } cannot be scheduled because no node satisfies its constraint { $constraint }.
 cause_pending_values = { $service } cannot be scheduled because no node satisfies its constraint { $constraint }. The nodes have: { $values }.
 cause_pending_engine_label = No node satisfies the constraint { $constraint } of { $service }: { $label } is an engine label, so the key must start with engine.labels.
@@ -232,6 +235,10 @@ next_stop_first = Stop the old task first:
 next_remove_constraint = Correct or remove the constraint.
 next_replace_constraint = Correct the key of the constraint:
 next_add_label = Correct the constraint, or label a node.
+next_label_home = Label { $node }, which has the data of { $service }:
+next_restore_labels = Give the new node its labels again:
+next_pin_by_hostname = Select the host by its name, which a join does not change:
+next_join_for_data = Join { $node } again, so that { $service } returns to its data:
 next_raise_max_replicas = Add a node, scale down, or raise the limit:
 next_ingress_or_global = Publish the port through the routing mesh, or run one task on each node with --mode global.
 next_build_for_platform = Use an image that is built for the nodes' platform.
@@ -247,7 +254,7 @@ next_run_server = Run a server on that port, or do not send requests to it.
 cause_no_listener = Nothing in { $name } listens on port { $port }, although its health check passes.
 cause_ports_swapped = The ports of { $name } are swapped: { $published }:{ $port } forwards to container port { $port }, but the server listens on { $published }. The order is PUBLISHED:TARGET.
 cause_wrong_target = { $name } forwards published port { $published } to container port { $port }, but its server listens on { $ports }. The target port is wrong.
-cause_published_port_inside = { $port } is the published port of { $name }, which exists only on the nodes. On an overlay network, connect to the container port { $target }.
+cause_published_port_inside = { $port } is the published port of { $name }, which exists only on the nodes. On an overlay network, it answers on the container port { $target }.
 cause_proxy_wrong_port = { $proxy } forwards requests to the wrong port.
 next_correct_proxy_port = In the configuration of { $proxy }, change the backend's port from { $port } to { $ports }.
 cause_wrong_port = The request went to port { $port } of { $name }, but its server listens on { $ports }.
@@ -502,7 +509,7 @@ evidence_stack_file = In the stack file:
 evidence_depends_on = Swarm starts services in no particular order, so applications must retry.
 evidence_restart_key = Swarm uses deploy.restart_policy, which restarts after any exit by default.
 evidence_build_key = Images must be built and pushed before the deploy.
-evidence_network_mode = To use the host's network, attach the external network `host`.
+evidence_network_mode = A service gets the host's network from the external network `host`.
 next_export_dotenv = Export the file's variables, and deploy again.
 next_export = Run `export { $variable }=VALUE`, and deploy again. `env_file` does not apply to the stack file itself.
 next_do_not_publish = Leave the port unpublished and use an overlay network, or restrict it with a firewall.
@@ -514,13 +521,13 @@ cause_worker = { $node } is a worker, and `docker { $command }` works only on a 
 cause_join_pending = An earlier join of { $node } timed out and continues in the background, so the host counts as part of a swarm.
 next_leave_removed = { $node } was removed from the swarm, so you need not bring it back. List the remaining nodes:
 cause_joined_without_quorum = { $node } is already in a swarm, which has lost its quorum. Do not leave it.
-cause_already_joined = { $node } is already in a swarm, and a host can be in only one. To change its role, use `docker node promote` or `demote`; to start over, leave first.
+cause_already_joined = { $node } is already in a swarm, and a host can be in only one.
 cause_wrong_token = The join token is not valid for this swarm: it is mistyped, was rotated, or belongs to another swarm.
-cause_manager_leaving = A manager that leaves would still count towards the quorum, or take the swarm's state with it. Demote it first, or use --force for the last one.
+cause_manager_leaving = A manager that leaves would still count towards the quorum, or take the swarm's state with it.
 cause_remove_manager = A manager is a Raft member, and cannot be removed until it is demoted, even if it is down.
-cause_node_not_down = Only a node that is Down can be removed. Run `docker swarm leave` on it and wait for its heartbeat to time out, or use --force.
-cause_last_manager = A swarm needs at least one manager. Promote another node before you demote this one.
-cause_would_lose_quorum = Without this manager, the reachable ones would not be a majority. Bring back or demote the unreachable managers first. A node that was just promoted needs a few seconds to become reachable.
+cause_node_not_down = Only a node that is Down can be removed without --force.
+cause_last_manager = A swarm needs at least one manager.
+cause_would_lose_quorum = Without this manager, the reachable ones would not be a majority. A node that was just promoted needs a few seconds to become reachable.
 cause_immutable = The command was refused because the data of { $kind } { $name } cannot change. Secrets and configs are immutable, so new data needs a new name.
 cause_file_in_use = The { $kind } { $name } cannot be removed while a service uses it: { $services }.
 cause_missing_file = The { $kind } { $name } does not exist. One that is external must be created with `docker { $kind } create` before a service uses it.
@@ -532,14 +539,14 @@ cause_overlay_not_here = Overlay network { $network } does not exist on { $node 
 cause_removal_in_progress = Network { $network } was still being removed: `docker stack rm` returns before the tasks have stopped, and the deploy came too soon.
 cause_missing_network = Network { $network } does not exist. An external network must be created on a manager before it is used.
 cause_unknown_driver = Docker has no driver `{ $driver }`. The usual ones are `overlay` for a swarm's networks and `local` for volumes, and others need a plugin.
-cause_undefined_in_stack = A service uses `{ $name }`, which the stack file does not define. Add it under the top-level key `{ $key }`.
-cause_job_update_config = A job has no rolling update. Remove `deploy.update_config` from its stack file, or the `--update-` flags from its command.
+cause_undefined_in_stack = A service uses `{ $name }`, which the stack file does not define.
+cause_job_update_config = A job has no rolling update, so it takes no update settings.
 cause_ingress_in_use = The ingress network cannot be removed while a service publishes a port through it.
 cause_subnet_taken = The subnet overlaps that of an existing network.
 cause_port_in_use = Port { $port } is already published by { $service }. The routing mesh opens a port on every node, so only one service in the swarm can have it.
-cause_dnsrr_ingress = A dnsrr service has no VIP, which the routing mesh needs. Publish its port with mode=host, or create the service anew without dnsrr.
-cause_mode_change = A service cannot change its mode, such as from replicated to global. Remove the service and create it again.
-cause_scale_global = A global service has no replica count: it runs one task on each eligible node. Use constraints to choose the nodes.
+cause_dnsrr_ingress = A dnsrr service has no VIP, which the routing mesh needs.
+cause_mode_change = A service cannot change its mode, such as from replicated to global.
+cause_scale_global = A global service has no replica count: it runs one task on each eligible node.
 cause_no_previous_spec = There is nothing to roll back to. Swarm keeps only the spec before the last update, and drops it in an automatic rollback.
 cause_not_a_container_name = { $name } names a service or a task, but this command needs a container. Its container is { $container }.
 cause_container_elsewhere = The container of { $name } is on { $node }. Container commands such as `docker exec` see only the local host, even on a manager.
@@ -558,5 +565,30 @@ cause_command_failed = `{ $program }` failed: { $error }
 cause_command_status = `{ $program }` exited with status { $status } and printed nothing.
 evidence_command_failed = `{ $command }` failed on { $node } at { $time }.
 next_on_manager = Run it on a manager:
+next_change_role_or_leave = To change its role, use `docker node promote` or `demote`. To start over, leave the swarm first.
+next_promote_or_dissolve = { $node } is the only manager. To keep the swarm, promote another node and then demote this one. To end the swarm with all its services, secrets and configs, run `docker swarm leave --force` on { $node }.
+next_move_data_and_remove = Move or back up the data on { $node } first. Then { $is_manager ->
+    [true] drain and demote
+   *[false] drain
+} the node, run `docker swarm leave` on it, and remove it once it is Down.
+next_remove_node = { $can_leave ->
+    [true] Drain { $node }, { $is_manager ->
+        [true] demote it, let it leave
+       *[false] let it leave
+    },
+   *[false] { $is_manager ->
+        [true] Demote { $node },
+       *[false] Wait until { $node } is Down,
+    }
+} and remove it:
+next_promote_first = Promote another node first:
+next_add_manager_first = Add or repair another node, and promote it first.
+next_unreachable_first = Bring back or demote the unreachable managers first.
+next_repeat_join = Join again:
+next_define_in_stack = Add it under the top-level key `{ $key }`.
+next_remove_update_config = Remove `deploy.update_config` from its stack file, or the `--update-` flags from its command.
+next_host_mode_or_vip = Publish its port with mode=host, or create the service anew without dnsrr.
+next_remove_and_create = Remove the service, and create it again.
+next_choose_nodes = Use constraints to choose the nodes.
 next_attachable = Create the network again with --attachable (`attachable: true` in a stack file).
 next_other_port = Publish another port, or put a reverse proxy in front of both services.

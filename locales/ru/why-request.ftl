@@ -3,7 +3,7 @@
 why_name_service_removed = Сервиса { $service } больше нет:
 why_name_scaled_to_zero = У сервиса { $service } задано 0 реплик:
 why_name_no_tasks = У сервиса { $service } нет работающих задач. Подробнее: `why { $service }`.
-why_port_never_published = Порт { $port } не опубликован ни одним сервисом. Чтобы опубликовать его, создайте сервис с `--publish { $port }:PORT`.
+why_port_never_published = Порт { $port } не опубликован ни одним сервисом.
 why_port_service_removed = Порт { $port } публиковал сервис { $service }, которого больше нет:
 why_port_unpublished = Сервис { $service } больше не публикует порт { $port }:
 why_port_scaled_to_zero = Порт { $port } опубликован сервисом { $service }, у которого задано 0 реплик:

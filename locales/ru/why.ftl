@@ -17,7 +17,7 @@ why_unreachable_heading = Почему менеджер { $node } в состо�
 why_negative_times = Отрицательное время относится к настройке кластера до начала работы.
 why_creation_heading = Почему задача была создана:
 why_removal_heading = Почему задача помечена для удаления:
-why_typed_on = введено на { $host }
+why_typed_on = командой на { $host }
 why_open_prompt = Предложенные команды вводятся в терминале лаборатории. Чтобы открыть его, выполните `{ $command }`.
 why_more_causes = Остальные задачи не работают по другим причинам. Подробнее: `why TASK`.
 why_other_cause_heading = Ещё одна задача не работает по другой причине:
@@ -75,7 +75,7 @@ why_setting_origin = и из-за настроек ({ $settings }); их ист�
 
 why_task_needs_address = Задача ожидает IP-адрес
 why_node_needs_address = Балансировщик нагрузки узла ожидает IP-адрес
-why_network_removed = Задача не может запуститься: её сеть удалена. Подключите другую: `docker service update --network-add NETWORK { $service }`.
+why_network_removed = Задача не может запуститься: её сеть удалена, и сервису { $service } нужна другая.
 why_subnet_exhausted = { $waiting }: в сети { $network } ({ $subnet }) заняты все адреса (всего { $count }).
 why_address_removed_container = удалённый контейнер
 why_address_services = VIP сервисов
@@ -133,7 +133,7 @@ why_update_awaits_task =
         [rollback] Откат без тайм-аута ждёт запуска или сбоя новой задачи { $task }. Сейчас она в состоянии { $state }{ $on }.
        *[update] Обновление без тайм-аута ждёт запуска или сбоя новой задачи { $task }. Сейчас она в состоянии { $state }{ $on }.
     }
-why_update_skips_paused_node = обновление глобального сервиса пропускает узлы в режиме Pause. Чтобы обновить её, выполните `docker node update --availability active { $node }`.
+why_update_skips_paused_node = обновление глобального сервиса пропускает узлы в режиме Pause, поэтому она не изменится, пока { $node } не станет Active.
 
 ## Tasks
 
@@ -141,7 +141,7 @@ why_node_receives_nothing = Сообщения менеджеров больше
 why_node_sends_nothing = Менеджеры больше не получают heartbeat от { $node }, хотя он ещё числится Ready.
 why_last_reported = Узел { $node } в состоянии { $state }, поэтому показано последнее известное состояние задачи.
 why_awaiting_health_check = Контейнер запущен, но задача остаётся в Starting, пока не пройдёт проверка работоспособности. Её результат покажут `docker ps` и `docker inspect` на этом узле.
-why_container_paused = Контейнер приостановлен. Чтобы возобновить его, выполните `docker unpause` на { $node }.
+why_container_paused = Контейнер приостановлен и останется таким до `docker unpause` на { $node }.
 why_old_spec = Задача всё ещё использует прежнее описание сервиса
 why_old_image = Задача всё ещё использует { $image } вместо { $desired }
 why_outdated = { $outdated }: { $reason }
@@ -157,13 +157,13 @@ why_unscheduled_until_update = Планировщик больше не пыта
 why_node_eligible_now = Подходящий узел уже есть, и новая задача была бы размещена.
 why_no_node_eligible_yet = Подходящего узла пока нет, но для новой задачи попытки продолжались бы.
 why_unscheduled_outdated = Планировщик больше не пытается разместить задачу: сервис { $service } обновлён{ $changed } после её создания. { $outlook } Создать её: `docker service update --force { $service }`.
-why_start_first_deadlock = При порядке start-first старая задача { $task } работает до запуска новой, а новую нельзя разместить, пока не остановится старая. Чтобы снять взаимную блокировку, выполните `docker service update { $flags } { $service }`.
+why_start_first_deadlock = При порядке start-first старая задача { $task } работает до запуска новой, а новую нельзя разместить, пока не остановится старая.
 why_pulling = { $node } загружает образ { $image } с момента { $since }.
 why_pull_registry_unreachable = Реестр недоступен с { $node }. Загрузка не повторяется, поэтому задача продолжает сообщать об этой ошибке.
 why_pull_timed_out = Реестр слишком медленно отвечает { $node }. Загрузка не повторяется, поэтому задача продолжает сообщать об этой ошибке.
 why_pull_image_unreachable = С { $node } недоступен ни один реестр с образом { $image }. Загрузка не повторяется, поэтому задача продолжает сообщать об этой ошибке.
 why_by_command_at = {" "}(`{ $command }` в { $time })
-why_pull_not_retried = Реестр снова доступен с { $node }{ $since }, но эта задача не повторяет неудавшуюся загрузку. Замените её: `docker service update --force { $service }`.
+why_pull_not_retried = Реестр снова доступен с { $node }{ $since }, но эта задача не повторяет неудавшуюся загрузку. Исправление покажет `why { $service }`.
 why_replaced_node_unavailable = Узел больше не принимает задачи. Задача будет заменена в { $until }, когда истечёт задержка перезапуска.
 why_failed_early_limited = Задача завершилась сбоем до запуска. Если остались попытки, она будет заменена в { $until }, когда истечёт задержка перезапуска.
 why_failed_early = Задача завершилась сбоем до запуска. Она будет заменена в { $until }, когда истечёт задержка перезапуска.
@@ -202,7 +202,7 @@ why_state_unavailable = Состояние { $name } недоступно: в к
 evidence_sole_host = Все работавшие реплики { $service } ({ $count }) находились на { $node }
 why_exit_unreported = На самом деле её контейнер остановлен, но менеджеры об этом ещё не знают.
 why_not_in_swarm = { $node } не входит в кластер
-why_duplicate_node = Это имя есть в списке дважды: запись { $id } ({ $state }) осталась после выхода хоста из кластера. Удалить её: `docker node rm { $id }`.
+why_duplicate_node = Это имя есть в списке дважды: запись { $id } ({ $state }) осталась после выхода хоста из кластера.
 why_not_a_member = { $node } не является узлом кластера
 why_no_leader = В кластере нет лидера
 why_leader = { $node } — лидер
@@ -243,7 +243,7 @@ why_manager_isolated = У менеджера { $node } нет связи с { $l
 
 ## Nodes
 
-why_clock_corrected = Часы { $node } исправлены в { $time } (`{ $command }`), но демон проверяет сертификат только при запуске. Перезапустите его: `kill { $node } daemon` и `boot { $node }`.
+why_clock_corrected = Часы { $node } исправлены в { $time } (`{ $command }`), но демон проверяет сертификат только при запуске.
 why_disk_full = Диск { $node } заполнен, поэтому узел отклоняет новые задачи:
 why_disk_slow = Диск { $node } работает медленно:
 why_clock_wrong = Часы { $node } идут неверно:
@@ -252,7 +252,7 @@ why_node_port_blocked = На { $node } заблокирован порт { $port
 why_links_down = Часть сетевых соединений { $node } не работает:
 why_links_degraded = Качество связи между { $node } и менеджерами снижено:
 why_rejoin_failed = Повторно присоединиться к кластеру не удалось. Причина — в выводе этой команды:
-why_join_hint = Чтобы добавить его, выполните `docker swarm join` на { $node }.
+why_join_hint = На { $node } не выполняли `docker swarm join`.
 why_join_failed = Присоединиться к кластеру не удалось. Причина — в выводе этой команды:
 why_port_gossip = {" "}(gossip для обнаружения сервисов)
 why_port_vxlan = {" "}(трафик оверлейных сетей, VXLAN)

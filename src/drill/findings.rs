@@ -270,9 +270,8 @@ fn of_service(drill: &Drill, experiment: &Experiment, service: &Service, result:
         let message = format!("does not converge: {}{}", reason(result), cause.unwrap_or_default());
         return Some(Finding::new("not-converged", service, message));
     }
-    if result.has_lost_name {
+    if let Some(fix) = result.lost_name_advice.clone() {
         let message = "loses its name in DNS, because the change gives it a virtual IP while it runs".into();
-        let fix = "keep dnsrr, or remove the service before you deploy this file".into();
         return Some(Finding::new("stops-serving", service, message).with_hint("deploy.endpoint_mode", fix));
     }
     match experiment.kind {

@@ -8,6 +8,7 @@ use super::routes::RouteCheck;
 use super::stack::Service;
 use crate::engine::{Duration, Time};
 use crate::net::HostId;
+use crate::observe::assessment::Assessment;
 use crate::observe::release::{Progress, Release, ReleaseState};
 use crate::observe::{self, Root, Task, View, WorldView};
 use crate::swarm::api::ErrorCause;
@@ -68,8 +69,8 @@ pub(super) struct ServiceResult {
     pub failed_requests: u64,
     /// The routes on which requests keep failing at the end, although the tasks behind them have recovered.
     pub failing_routes: Vec<RouteCheck>,
-    /// Its name no longer resolves on some node, because its endpoint mode has changed.
-    pub has_lost_name: bool,
+    /// What to do if its name no longer resolves on some node, because its endpoint mode has changed.
+    pub lost_name_advice: Option<String>,
     /// Docker's own word for the update, for messages.
     pub update_state: String,
     pub release: ReleaseState,
@@ -533,7 +534,8 @@ impl<'a> Meter<'a> {
                 && !tracker.before.is_empty()
                 && (tracker.interrupted || ready.is_empty()),
             failing_routes: Vec::new(),
-            has_lost_name: kind == Kind::Change && has_lost_name(world, service),
+            lost_name_advice: (kind == Kind::Change && has_lost_name(world, service))
+                .then(|| lost_name_advice(world, service)),
             ready_too_early: tracker.ready_too_early,
             recovery,
             requests: total - tracker.requests_before.0,
@@ -578,4 +580,10 @@ fn has_lost_name(world: &World, service: &Service) -> bool {
     let deployed = world.swarm_leader().and_then(|(_, leader)| leader.state.services_called(&service.spec.name).next());
     let mut views = world.hosts().iter().flat_map(|host| host.network.networks());
     deployed.is_some_and(|deployed| views.any(|view| view.has_lost_name(deployed.key)))
+}
+
+fn lost_name_advice(world: &World, service: &Service) -> String {
+    let advice = "keep dnsrr, or remove the service before you deploy this file.".into();
+    let swarm = world.swarms().pop().unwrap_or_default();
+    Assessment::removal_advice(world, &swarm, &service.spec.name, advice).to_string().trim_end_matches('.').to_owned()
 }

@@ -11,3 +11,4 @@ pub(super) mod layout;
 mod overview;
 mod query;
 mod release;
+mod step;

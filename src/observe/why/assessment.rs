@@ -20,6 +20,8 @@ use super::rules::services::{configuration, service, update};
 use super::rules::tasks::failure;
 use crate::i18n::{MessageId, Text, id, t};
 use crate::net::Quality;
+use crate::observe::why::base::advice::{Advice, Effect};
+use crate::observe::why::rules::advice::caution;
 use crate::swarm::object::Service;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::swarms::Swarm;
@@ -132,16 +134,24 @@ pub(crate) struct Cause {
 }
 
 impl Cause {
-    fn of(finding: Finding) -> Self {
+    fn of(cx: &Context<'_>, finding: Finding) -> Self {
+        // Every fix of a drill is an edit, and its experiments show what an update costs.
+        let effects =
+            finding.advice.iter().flat_map(Advice::effects).filter(|effect| !matches!(effect, Effect::Edits(_)));
+        let warnings = caution::of_effects(cx, &Vec::from_iter(effects.cloned()));
         Self {
             id: message_id(&finding.cause),
             name: finding.cause.argument("name").map(Text::to_string),
             is_indirect: finding.lead.is_some(),
             summary: finding.summary(),
             is_guess: finding.is_guess(),
-            advice: finding.advice,
+            advice: finding.advice.map(|advice| with_warnings(advice.text, warnings)),
         }
     }
+}
+
+fn with_warnings(advice: Text, warnings: Vec<Text>) -> Text {
+    Text::join([advice].into_iter().chain(warnings.into_iter().map(|warning| t!(answer_warning, warning))), " ")
 }
 
 /// The state of one swarm.
@@ -198,7 +208,7 @@ impl Assessment {
     pub(crate) fn cause_of(world: &World, swarm: &Swarm, probe: &Probe) -> Option<Cause> {
         let question = Question::about(world);
         let cx = &Context::new(&question, world, swarm);
-        explain_probe(cx, probe).map(Cause::of)
+        explain_probe(cx, probe).map(|finding| Cause::of(cx, finding))
     }
 
     /// The errors and warnings about the settings of each service and about tasks that do not start, with its name.
@@ -213,9 +223,17 @@ impl Assessment {
                 findings.extend(service::reason(cx, own));
             }
             findings.retain(|finding| finding.severity <= Severity::Warning);
-            faults.extend(findings.into_iter().map(|finding| (own.name().to_string(), Cause::of(finding))));
+            faults.extend(findings.into_iter().map(|finding| (own.name().to_string(), Cause::of(cx, finding))));
         }
         faults
+    }
+
+    /// Advice to remove a service, with the warnings that `why` gives for that. `world` must be [restricted](World::only)
+    /// to the swarm.
+    pub(crate) fn removal_advice(world: &World, swarm: &Swarm, service: &str, advice: Text) -> Text {
+        let question = Question::about(world);
+        let cx = &Context::new(&question, world, swarm);
+        with_warnings(advice, caution::of_effects(cx, &[Effect::Stops(service.into())]))
     }
 
     pub(super) fn new(cx: &Context<'_>) -> Self {
@@ -421,7 +439,11 @@ fn guessed_path(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
     let reply = status.doubtful.as_ref().filter(|reply| reply.is_guess)?;
     let cause = t!(cause_guessed_path, service = status.name, path = reply.path, status = reply.status);
     let logs = cx.manager(&format!("docker service logs --tail 20 {}", status.name));
-    Some(Entry::new(&status.name, Topic::Request, Finding::note(cause).advise(t!(next_request_path)).run(logs)))
+    Some(Entry::new(
+        &status.name,
+        Topic::Request,
+        Finding::note(cause).advise(Advice::question(t!(next_request_path))).run(logs),
+    ))
 }
 
 /// Explains why the requests of services would fail, whether or not a client has sent one.

@@ -62,3 +62,18 @@ fn a_change_that_adds_a_route_keeps_the_clients_of_its_port() {
     assert_eq!((&report["passed"], &report["changes"]["web"]), (&true.into(), &"restarted".into()), "{report:#}");
     assert!(!report.to_string().contains("removes the port"), "{report:#}");
 }
+
+#[test]
+#[ignore = "slow"]
+fn advice_to_remove_a_service_warns_of_its_data() {
+    for (image, has_data) in [("postgres:16", true), ("nginx:1.27", false)] {
+        let [old, new] = ["dnsrr", "vip"].map(|mode| {
+            let settings = format!("environment: [POSTGRES_PASSWORD=example], deploy: {{ endpoint_mode: {mode} }}");
+            format!("services:\n  db: {{ image: '{image}', {settings} }}\n")
+        });
+        let report = run(&prepare(&[("old.yml", &old), ("stack.yml", &new)]), "change");
+        let mut findings = report["findings"].as_array().unwrap().iter();
+        let finding = findings.find(|it| it["id"] == "stops-serving").unwrap_or_else(|| panic!("{report:#}"));
+        assert_eq!(finding.to_string().contains("/var/lib/postgresql/data"), has_data, "{finding:#}");
+    }
+}

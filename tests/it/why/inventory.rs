@@ -74,20 +74,25 @@ pub fn inventory(world: &World, earlier: &BTreeSet<Asset>) -> BTreeSet<Asset> {
 }
 
 impl Asset {
-    /// Whether a warning announces the loss of this. None covers the quorum, secrets or configs, and the one for
+    /// Whether a warning announces the loss of this. None covers secrets or configs, and the one for
     /// `--force-new-cluster` covers nothing: on the right manager, it keeps all that a running manager has.
     pub fn is_announced_by(&self, warning: &str) -> bool {
+        let is_about_managers = matches!(warning, "caution_force_new_cluster" | "caution_fewer_managers");
+        let keeps_files = matches!(
+            warning,
+            "caution_data_stays"
+                | "caution_later_data_stays"
+                | "caution_may_move"
+                | "caution_starts_empty"
+                | "caution_strands_data"
+                | "caution_volume_stays"
+        );
         match self {
             Self::Object { kind: "service", .. } => warning == "caution_prune",
-            Self::Object { .. } | Self::Margin(_) => false,
-            Self::Mount { .. } => warning != "caution_force_new_cluster",
-            Self::Volume { .. } | Self::File { .. } => !matches!(
-                warning,
-                "caution_force_new_cluster"
-                    | "caution_data_stays"
-                    | "caution_later_data_stays"
-                    | "caution_starts_empty"
-            ),
+            Self::Object { .. } => false,
+            Self::Margin(_) => warning == "caution_fewer_managers",
+            Self::Mount { .. } => !is_about_managers,
+            Self::Volume { .. } | Self::File { .. } => !is_about_managers && !keeps_files,
         }
     }
 }

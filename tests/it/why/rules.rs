@@ -9,14 +9,14 @@
 //! | `! SUBJECT: RULE` | The rule is quiet. |
 //! | `+ SUBJECT: MESSAGE` | The answer has this message anywhere. |
 //! | `?> TEXT`, `?> !TEXT` | The command suggested for the last `?` contains the text, or does not. |
-//! | `?! WARNING` | The answer to the last `?` has this warning, named without `caution_`. |
+//! | `?! WARNING [~ TEXT]` | The answer to the last `?` has this warning, named without `caution_`, with the text in an argument. |
 //! | `= LEVEL` | The assessment has this level. |
 //! | `: STATE..` | The verdicts state these, named without `verdict_`. |
 //! | `& LINE` | Nothing. The line runs in the background. |
 //! | `fix` | The command suggested for the last `?` repairs the cause: a minute later, its last rule is quiet. |
 //!
 //! Every `?` also runs the suggested command on a copy, which must lose nothing that a warning has not announced.
-//! A command that only looks must have a label.
+//! A command that only looks must have a label, and must not repeat the question.
 //!
 //! A `*` after the number of workers gives the last host a rare architecture and the engine label `disk=ssd`.
 //! A `%` there gives every link 1 % loss.
@@ -85,11 +85,21 @@ fn run_suggestion(lab: &mut WhyHarness, answer: &Explanation) -> Result<(), Stri
     }
 }
 
-/// The ids of the warnings before an answer's command.
-fn warnings(answer: &Explanation) -> Vec<&'static str> {
+/// The warnings of an answer's first step. Only a remark on an empty volume follows the command.
+fn warnings(answer: &Explanation) -> Vec<Fact> {
     let facts = answer.facts();
-    let before = facts.iter().take_while(|fact| fact.kind != "next");
-    before.filter_map(|fact| Some(find(fact, "answer_warning")?.parts.first()?.kind)).collect()
+    let command = facts.iter().position(|fact| fact.kind == "next").unwrap_or(facts.len());
+    let warnings = facts.iter().enumerate().filter_map(|(index, fact)| {
+        let warning = find(fact, "answer_warning")?.parts.first()?;
+        (index < command || (index == command + 1 && warning.kind == "caution_added_volume")).then(|| warning.clone())
+    });
+    warnings.collect()
+}
+
+fn has_warning(answer: &Explanation, expected: &str) -> bool {
+    let (id, text) = expected.split_once(" ~ ").unwrap_or((expected, ""));
+    let mut alike = warnings(answer).into_iter().filter(|warning| warning.kind == format!("caution_{id}"));
+    alike.any(|warning| warning.arguments.iter().any(|(_, value)| value.contains(text)))
 }
 
 /// Runs the suggested command on a copy, and fails if that loses something without a warning.
@@ -99,7 +109,7 @@ fn check_safe(lab: &WhyHarness, answer: &Explanation) -> Result<(), String> {
     copy.run(&suggestion(answer));
     copy.pass(Duration::from_minutes(1));
     let (after, warnings) = (inventory(copy.session.world(), &before), warnings(answer));
-    let is_announced = |asset: &&Asset| warnings.iter().any(|warning| asset.is_announced_by(warning));
+    let is_announced = |asset: &&Asset| warnings.iter().any(|warning| asset.is_announced_by(warning.kind));
     let mut lost: Vec<&Asset> = before.difference(&after).filter(|asset| !is_announced(asset)).collect();
     if !lost.is_empty() {
         // The fault itself may lose it.
@@ -131,6 +141,9 @@ fn check_answer(lab: &WhyHarness, subject: &str, expected: &str) -> Result<Expla
     let overview = lab.assessment();
     if first_paragraph(&overview).len() > 3 {
         return Err(format!("the assessment needs more than three lines:\n{overview}"));
+    }
+    if suggestion(&answer) == format!("why {}", subject.trim_start_matches('-')).trim_end() {
+        return Err(format!("the answer repeats the question:\n{text}"));
     }
     check_labels(&answer)?;
     check_safe(lab, &answer)?;
@@ -209,7 +222,7 @@ fn run_case(case: &str) -> Result<(), String> {
                 let (text, command) = (line[2..].trim(), suggestion(answer).replace('\'', ""));
                 command.contains(text.trim_start_matches('!')) != text.starts_with('!')
             }),
-            ("?!", _) => check_that(&answer, |answer| warnings(answer).contains(&&*format!("caution_{}", &line[3..]))),
+            ("?!", _) => check_that(&answer, |answer| has_warning(answer, &line[3..])),
             ("= ", _) => check_that(&lab.assessment(), |answer| {
                 states(&answer.facts()[..1], &format!("assessment_{}", &line[2..]))
             }),
@@ -289,6 +302,8 @@ topics!(
     assessment,
     #[ignore = "slow"]
     advice,
+    #[ignore = "slow"]
+    data,
     #[ignore = "slow"]
     placement,
     #[ignore = "slow"]

@@ -342,3 +342,15 @@ fn a_harmful_update_is_named_by_its_setting() {
     );
     assert!(answer.contains("The update of web (--health-cmd) "), "{answer}");
 }
+
+#[test]
+fn an_update_for_a_new_endpoint_mode_goes_back_to_that_change() {
+    check(
+        "docker network create -d overlay back
+         docker service create -q --name web --network back nginx
+         docker service update -q --env-add A=1 web; wait 30s
+         docker service update -q --endpoint-mode dnsrr web; wait 30s
+         why web",
+        &[because(command("m1", "docker service update -q --endpoint-mode*"))],
+    );
+}

@@ -1,17 +1,19 @@
 //! Arranges findings into an answer: the most serious in three parts, and the others as a list.
 
-use super::{group, query, release};
+use super::release;
+use super::step::Step;
 use crate::engine::Time;
 use crate::i18n::{Text, id, t};
 use crate::observe::faults::{ActiveFault, FaultId};
 use crate::observe::why::assessment::part::Part;
 use crate::observe::why::assessment::{Assessment, Entry};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::{Explanation, Line};
 use crate::observe::why::base::finding::{Alternative, Finding, Level, Severity, message_id, shortened, some_of};
 use crate::observe::why::base::partition;
 use crate::observe::why::chain::cluster::election::several_leaders;
-use crate::observe::why::rules::advice::{caution, change};
+use crate::observe::why::rules::advice::change;
 use crate::observe::why::rules::cluster::{forced, membership};
 use crate::observe::why::rules::services::stack;
 use crate::observe::why::trials::forecast::Forecast;
@@ -50,7 +52,7 @@ impl Answer<'_> {
         let lines = self.events.map_or(&[][..], |events| &events.lines);
         let full = self.events.map(|_| format!("why {} --events", quote(self.subject)));
         let Some(first) = findings.next() else {
-            return three_parts(self.cx, from_events(lines).advise(t!(next_events)).run(full));
+            return three_parts(self.cx, from_events(lines).advise(Advice::question(t!(next_events))).run(full));
         };
         let Advised { finding: mut first, mut others, forecast, .. } = self.tried(first);
         if let Some(Line::Note(status)) = lines.first() {
@@ -59,6 +61,7 @@ impl Answer<'_> {
         if first.reversed.is_empty() {
             first = first.fact(root(lines).map(|(event, time)| t!(evidence_root, event, time)));
         }
+        first = first.without_question(self.subject);
         first.command = first.command.or(full);
         others.extend(findings.filter(|finding| finding.severity != Severity::Status));
         let mut out = self.with_others(first, others, &forecast);
@@ -78,7 +81,7 @@ impl Answer<'_> {
         let quoted = path.to_string();
         finding.reversed.retain(|own| own.argument("command").is_none_or(|line| !quoted.contains(&line.to_string())));
         let path = path.lines.iter().filter(|line| **line != Line::Blank).cloned().collect();
-        self.with_others(finding.lines([Line::Indented(path)]), others, &forecast)
+        self.with_others(finding.without_question(self.subject).lines([Line::Indented(path)]), others, &forecast)
     }
 
     /// The first finding and a list of the others. An answer about a problem or a failed check names the faults too.
@@ -177,26 +180,7 @@ pub(super) fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation
     {
         finding.observations.push(t!(next_match_stack_file));
     }
-    let warnings_for = |command: &Option<String>| command.as_deref().map_or(Vec::new(), |line| caution::of(cx, line));
-    let warnings = warnings_for(&finding.command);
-    if cx.world.env.rules.why_answers_in_full {
-        finding.command = finding.command.as_deref().map(group::with_boots_merged);
-    }
     let alternative = finding.alternative.take();
-    let mut out = arranged(cx, finding, warnings.clone());
-    if let Some(Alternative { heading, advice, command }) = alternative {
-        out.note(heading);
-        let further = warnings_for(&command).into_iter().filter(|warning| !warnings.contains(warning));
-        out.extend(further.map(|warning| Line::Detail(t!(answer_warning, warning))));
-        let label = command.as_deref().and_then(|command| query::label(cx, Some(&advice), command));
-        out.detail(advice);
-        out.extend(label.map(Line::Detail));
-        out.extend(command.map(Line::Command));
-    }
-    out
-}
-
-fn arranged(cx: &Context<'_>, finding: Finding, warnings: Vec<Text>) -> Explanation {
     let mut out = Explanation::default();
     out.extend(finding.change.clone().map(Line::Note));
     out.note(finding.summary());
@@ -207,15 +191,19 @@ fn arranged(cx: &Context<'_>, finding: Finding, warnings: Vec<Text>) -> Explanat
         out.extend(finding.reversed.into_iter().map(Line::Detail));
     }
     out.note(t!(answer_next));
-    out.extend(warnings.into_iter().chain(finding.warnings).map(|warning| Line::Detail(t!(answer_warning, warning))));
-    let command = finding.command.unwrap_or_else(|| "look".into());
-    let label = query::label(cx, finding.advice.as_ref(), &command);
-    out.extend(finding.advice.map(Line::Detail));
-    out.extend(finding.example.map(|command| Line::Detail(t!(answer_example, command))));
-    out.extend(label.map(Line::Detail));
-    out.extend([Line::Command(command)]);
+    let mut step = Step::new(cx, finding.advice, finding.command.or_else(|| Some("look".to_owned())));
+    step.warnings.extend(finding.warnings);
+    step.example = finding.example;
+    let given = step.warnings.clone();
+    out.extend(step.lines(cx));
     if !finding.observations.is_empty() {
         out.note(Text::join(finding.observations, " "));
+    }
+    if let Some(Alternative { heading, advice, command }) = alternative {
+        let mut step = Step::new(cx, Some(advice), command);
+        step.warnings.retain(|warning| !given.contains(warning));
+        out.note(heading);
+        out.extend(step.lines(cx));
     }
     out
 }

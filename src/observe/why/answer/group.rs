@@ -19,7 +19,7 @@ pub(super) fn with_other_hosts(cx: &Context<'_>, nodes: &[&Entry], entry: &Entry
     let finding = &mut group.finding;
     for other in nodes.iter().filter(|other| is_alike(entry, other)) {
         let Some(host) = cx.world.host_named(&other.subject) else { continue };
-        let names_hosts = finding.advice.as_ref().is_some_and(|advice| message_id(advice) == id::next_data_first);
+        let names_hosts = finding.advice.as_ref().is_some_and(|advice| message_id(&advice.text) == id::next_data_first);
         if entry.topic == Topic::Quorum && !cx.votes(cx.world.host(host)) && !names_hosts {
             // It spoke only of managers.
             finding.advice = None;

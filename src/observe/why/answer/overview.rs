@@ -7,6 +7,7 @@ use crate::i18n::{Locale, Text, id, t};
 use crate::observe::faults::FaultKind;
 use crate::observe::why::assessment::part::Part;
 use crate::observe::why::assessment::{Assessment, Entry, Tone, Topic, Verdict};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::{Explanation, Line};
 use crate::observe::why::base::finding::{Alternative, CauseSet, Finding, Level, Severity, message_id};
@@ -63,7 +64,7 @@ fn with_causes(cx: &Context<'_>, assessment: &Assessment, mut out: Explanation, 
     let mut entries = [&first].into_iter().chain(&assessment.ranked).chain(&assessment.probed);
     let entry = entries.find(|entry| entry.finding.cause == advised.finding.cause).unwrap_or(&first);
     let mut others = other_causes(cx, assessment, &advised);
-    let mut finding = advised.finding;
+    let mut finding = advised.finding.without_question("");
     let loss = assessment.entries.iter().find(|entry| entry.finding.is_data_loss);
     if let Some(loss) = loss.filter(|loss| !loss.finding.has_cause_of(&finding)) {
         others.retain(|(other, _)| other.cause != loss.finding.cause);
@@ -93,7 +94,7 @@ fn with_causes(cx: &Context<'_>, assessment: &Assessment, mut out: Explanation, 
 /// The answer with its evidence and every note. A check in an attempt of an earlier model may have matched those.
 fn unabridged(cx: &Context<'_>, assessment: &Assessment, first: Option<&Entry>) -> Explanation {
     let finding = match first {
-        Some(entry) => advised(cx, assessment, entry).finding,
+        Some(entry) => advised(cx, assessment, entry).finding.without_question(""),
         None => assessment.ranked.first().map_or_else(nothing_found, |note| note.finding.clone()),
     };
     let others = assessment.ranked.iter().filter(|entry| entry.finding.cause != finding.cause).map(reference).collect();
@@ -109,7 +110,7 @@ pub(super) fn in_full(cx: &Context<'_>, assessment: &Assessment) -> Explanation 
 }
 
 fn nothing_found() -> Finding {
-    Finding::note(t!(cause_nothing_found)).advise(t!(next_name_subject))
+    Finding::note(t!(cause_nothing_found)).advise(Advice::question(t!(next_name_subject)))
 }
 
 fn has_swarm(assessment: &Assessment) -> bool {
@@ -174,7 +175,7 @@ fn with_finding(
 /// Whether an alternative leaves the repair to the user. The remark that none may be needed is worth its rows.
 fn only_looks(cx: &Context<'_>, alternative: &Alternative) -> bool {
     let is_query = cx.lab.zip(alternative.command.as_ref()).is_some_and(|(lab, command)| lab.is_query(command));
-    is_query && alternative.advice != t!(next_may_be_private)
+    is_query && alternative.advice.text != t!(next_may_be_private)
 }
 
 /// The rows of an answer apart from its warnings. The longest language counts, so that all state the same facts.

@@ -356,6 +356,11 @@ impl<'a> Context<'a> {
         self.newest_nodes.get(&host.id).copied()
     }
 
+    /// The newest node of each host.
+    pub(in crate::observe::why) fn present_nodes(&self) -> impl Iterator<Item = &'a Node> {
+        self.newest_nodes.values().copied()
+    }
+
     /// Whether a host has more than one node.
     pub(in crate::observe::why) fn has_old_nodes(&self) -> bool {
         self.state.is_some_and(|state| state.nodes.len() > self.newest_nodes.len())

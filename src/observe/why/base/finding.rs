@@ -1,10 +1,12 @@
 //! What a rule reports: a cause with its severity, evidence and command. Also helpers for the text of findings.
 
+use super::advice::Advice;
 use super::context::Context;
 use super::explanation::Line;
 use crate::engine::{Duration, Time};
 use crate::i18n::{Family, MessageId, Text, id, t};
 use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
+use crate::shell::quote;
 use crate::swarm::object::Service;
 use std::collections::BTreeSet;
 
@@ -84,7 +86,7 @@ pub(in crate::observe::why) struct Finding {
     pub(in crate::observe::why) evidence: Vec<Line>,
     /// What its command destroyed on a copy. `caution` has the warnings that need no trial.
     pub(in crate::observe::why) warnings: Vec<Text>,
-    pub(in crate::observe::why) advice: Option<Text>,
+    pub(in crate::observe::why) advice: Option<Advice>,
     /// The repair with a placeholder, if only the user knows the value.
     pub(in crate::observe::why) example: Option<String>,
     /// A line that works as it is on the user's host.
@@ -105,14 +107,14 @@ pub(in crate::observe::why) struct Finding {
     /// When the failed command that it explains was typed.
     pub(in crate::observe::why) typed_at: Option<Time>,
     /// The advice and the command that undo a setting.
-    pub(in crate::observe::why) reversal: Option<(Option<Text>, Option<String>)>,
+    pub(in crate::observe::why) reversal: Option<(Option<Advice>, Option<String>)>,
 }
 
 /// A second way forward, under a heading that says when to take it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::observe::why) struct Alternative {
     pub(in crate::observe::why) heading: Text,
-    pub(in crate::observe::why) advice: Text,
+    pub(in crate::observe::why) advice: Advice,
     pub(in crate::observe::why) command: Option<String>,
 }
 
@@ -167,7 +169,7 @@ impl Finding {
             text = t!(answer_when_up, fault = text);
         }
         let finding = Self::warning(t!(answer_sentence, text)).naming([fault.id.clone()]);
-        finding.advise(t!(next_end_fault)).run(fault.repair.clone())
+        finding.advise(Advice::command(t!(next_end_fault))).run(fault.repair.clone())
     }
 
     pub(in crate::observe::why) fn naming(mut self, faults: impl IntoIterator<Item = FaultId>) -> Self {
@@ -196,7 +198,7 @@ impl Finding {
     /// Replaces the advice and the command with better ones.
     pub(in crate::observe::why) fn instead(
         self,
-        advice: impl Into<Option<Text>>,
+        advice: impl Into<Option<Advice>>,
         command: impl Into<Option<String>>,
     ) -> Self {
         Self { advice: advice.into(), command: command.into(), example: None, ..self }
@@ -240,7 +242,7 @@ impl Finding {
     /// Marks a deliberate setting. `inspect` replaces the command, which would undo it.
     pub(in crate::observe::why) fn setting(mut self, inspect: Option<String>) -> Self {
         self.reversal.get_or_insert((self.advice.take(), self.command.take()));
-        Self { is_setting: true, ..self.instead(t!(next_setting), inspect) }
+        Self { is_setting: true, ..self.instead(Advice::question(t!(next_setting)), inspect) }
     }
 
     /// Puts a sentence before the cause. An earlier lead becomes evidence, so that the cause stays near the top.
@@ -269,7 +271,7 @@ impl Finding {
         if lines.is_empty() { self } else { self.fact(heading).lines(lines) }
     }
 
-    pub(in crate::observe::why) fn advise(self, advice: Text) -> Self {
+    pub(in crate::observe::why) fn advise(self, advice: Advice) -> Self {
         Self { advice: Some(advice), ..self }
     }
 
@@ -280,6 +282,13 @@ impl Finding {
 
     pub(in crate::observe::why) fn run(self, command: impl Into<Option<String>>) -> Self {
         Self { command: command.into(), ..self }
+    }
+
+    /// Drops a command that only repeats the question about `subject`, which is empty for the whole cluster.
+    pub(in crate::observe::why) fn without_question(mut self, subject: &str) -> Self {
+        let asked = if subject.is_empty() { "why".to_owned() } else { format!("why {}", quote(subject)) };
+        self.command.take_if(|command| *command == asked);
+        self
     }
 
     /// The lead and the cause.

@@ -5,6 +5,7 @@ use super::finding::{Finding, some_of};
 use crate::i18n::{Text, t};
 use crate::net::HostId;
 use crate::observe::topology::{Topology, side_name};
+use crate::observe::why::base::advice::Advice;
 
 /// Maximum number of sides that are described.
 const MAX_SIDES: usize = 4;
@@ -57,7 +58,7 @@ impl Partition {
         if self.topology.side_of(a)? == self.topology.side_of(b)? {
             return None;
         }
-        Some(Finding::error(self.cause.clone()).advise(t!(next_heal_partition)))
+        Some(Finding::error(self.cause.clone()).advise(Advice::command(t!(next_heal_partition))))
     }
 
     /// The name of the side with the quorum, if another side has a manager too.

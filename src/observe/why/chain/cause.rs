@@ -297,6 +297,19 @@ impl History<'_> {
         })
     }
 
+    /// The last change of a service's task template, unless every task had it before `at`. An update that starts later
+    /// has another reason, such as a new endpoint mode.
+    fn unfinished_template_change(&self, at: usize, service: &str) -> Option<usize> {
+        let change = self.last_template_change(at, service)?;
+        let is_finished = (change..at).any(|index| match self.event_at(index) {
+            TraceEvent::Service { name, created, .. } if **name == *service => {
+                *created || (index > change && self.update_state(index) == Some(UpdateState::Completed))
+            }
+            _ => false,
+        });
+        (!is_finished).then_some(change)
+    }
+
     /// The change that resumed a paused update, if there was one.
     fn update_resumption(&self, at: usize, service: &str) -> Option<usize> {
         let request = self.last_template_change(at, service)?;
@@ -484,7 +497,7 @@ impl History<'_> {
         // An update that continues after scaling is attributed to the change of the task template.
         let changed = || match update {
             Some((UpdateState::Updating, _)) => {
-                self.update_resumption(at, name).or_else(|| self.last_template_change(at, name))
+                self.update_resumption(at, name).or_else(|| self.unfinished_template_change(at, name))
             }
             _ => None,
         };

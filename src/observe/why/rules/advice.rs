@@ -4,4 +4,7 @@
 pub(crate) mod caution;
 pub(crate) mod change;
 pub(crate) mod data;
+mod displacement;
+pub(crate) mod effects;
 mod flags;
+mod replacement;

@@ -5,6 +5,7 @@ pub(super) mod dependency;
 pub(crate) mod eviction;
 pub(crate) mod exit;
 pub(crate) mod failure;
+mod former_node;
 pub(crate) mod image;
 pub(crate) mod placement;
 pub(crate) mod plain_registry;

@@ -1,10 +1,11 @@
 //! The repairs that are worth a trial: those of the findings, and the reversals of recent edits and of the faults in force.
 
 use super::trial::Trials;
-use crate::i18n::{Text, t};
+use crate::i18n::t;
 use crate::observe::faults::{self, FaultId, FaultKind};
 use crate::observe::why::assessment::Assessment;
 use crate::observe::why::assessment::part::{Part, Parts};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Level, Severity};
 use crate::observe::why::base::focus::Aspect;
@@ -41,14 +42,14 @@ pub(super) enum Disruption {
 #[derive(Clone, Debug)]
 pub(super) struct Candidate<'a> {
     pub(super) command: String,
-    pub(super) advice: Option<Text>,
+    pub(super) advice: Option<Advice>,
     pub(super) causes: Vec<Finding>,
     pub(super) reverses: Option<&'a Edit>,
     pub(super) disruption: Disruption,
 }
 
 impl<'a> Candidate<'a> {
-    pub(super) fn new(command: String, advice: Option<Text>, causes: Vec<Finding>) -> Self {
+    pub(super) fn new(command: String, advice: Option<Advice>, causes: Vec<Finding>) -> Self {
         let disruption = if caution::is_irreversible(&command) {
             Disruption::Loss
         } else if command.contains("docker service update -d --force ") && !command.contains("; ") {
@@ -85,7 +86,7 @@ impl<'a> Candidate<'a> {
             // A rollback takes no flags, and flags cannot express every change.
             let update =
                 change::rollback_flags(cx, service).and_then(|flags| cx.update(service, &format!("{pin} {flags}")));
-            forms.extend(update.map(|command| (command, Some(t!(next_reverse_change)))));
+            forms.extend(update.map(|command| (command, Some(Advice::command(t!(next_reverse_change))))));
             forms.extend(
                 cx.update(service, &pin)
                     .map(|update| (format!("{}; sleep 5; {update}", self.command), self.advice.clone())),
@@ -93,7 +94,7 @@ impl<'a> Candidate<'a> {
         }
         let mut candidates = Vec::new();
         for (command, advice) in forms {
-            let advice = Some(Text::join([&reason].into_iter().chain(&advice), " "));
+            let advice = Some(advice.map_or_else(|| Advice::command(reason.clone()), |advice| advice.after(&reason)));
             candidates.push(Self { command, advice, ..self.clone() });
         }
         candidates
@@ -106,7 +107,7 @@ impl<'a> Candidate<'a> {
         }
         let command = update::way_back(cx, service)?;
         let causes = Vec::from_iter(unarrived::diagnosed(cx, service, cx.release(service)?));
-        let candidate = Self::new(command, Some(t!(next_rollback)), causes);
+        let candidate = Self::new(command, Some(Advice::command(t!(next_rollback))), causes);
         Some(Self { disruption: Disruption::Reversal, ..candidate })
     }
 
@@ -122,7 +123,7 @@ impl<'a> Candidate<'a> {
 
     /// The way back across several updates. Only its trial shows whether that spec serves.
     fn joint_reversal((edit, command): (&'a Edit, String)) -> Self {
-        let advice = Some(t!(next_return_to_served));
+        let advice = Some(Advice::command(t!(next_return_to_served)));
         Self { command, advice, causes: Vec::new(), reverses: Some(edit), disruption: Disruption::Reversal }
     }
 
@@ -141,23 +142,23 @@ impl<'a> Candidate<'a> {
         };
         let advice = match &edit.what {
             Edited::Node { old, new } if old.spec.labels == new.spec.labels => {
-                t!(next_end_drain, node = cx.name(new.host))
+                Advice::command(t!(next_end_drain, node = cx.name(new.host)))
             }
-            _ if command.contains("service rollback") => t!(next_rollback),
-            _ => t!(next_reverse_change),
+            _ if command.contains("service rollback") => Advice::command(t!(next_rollback)),
+            _ => Advice::command(t!(next_reverse_change)),
         };
         Some(Self { command, advice: Some(advice), causes: Vec::new(), reverses: Some(edit), disruption })
     }
 }
 
 /// What the command of a finding about a fault does, for the rules that give no advice.
-fn purpose(finding: &Finding) -> Option<Text> {
+fn purpose(finding: &Finding) -> Option<Advice> {
     let several = finding.faults.len() > 1;
     match finding.faults.first()?.kind() {
-        FaultKind::Power => Some(t!(next_boot, several)),
-        FaultKind::Pause => Some(t!(next_resume_daemon, several)),
-        FaultKind::Daemon => Some(t!(next_start_daemon, several)),
-        FaultKind::Interface => Some(t!(next_heal)),
+        FaultKind::Power => Some(Advice::command(t!(next_boot, several))),
+        FaultKind::Pause => Some(Advice::command(t!(next_resume_daemon, several))),
+        FaultKind::Daemon => Some(Advice::command(t!(next_start_daemon, several))),
+        FaultKind::Interface => Some(Advice::command(t!(next_heal))),
         _ => None,
     }
 }
@@ -233,9 +234,9 @@ fn together<'a>(cx: &Context<'_>, candidates: &[Candidate<'_>]) -> Option<Candid
     let mut seen = BTreeSet::new();
     commands.retain(|command| seen.insert(*command));
     let advice = match &causes[..] {
-        _ if heals_all || causes.iter().all(Finding::restores) => Some(t!(next_end_faults)),
+        _ if heals_all || causes.iter().all(Finding::restores) => Some(Advice::command(t!(next_end_faults))),
         [first, others @ ..] if others.iter().all(|other| other.advice == first.advice) => first.advice.clone(),
-        _ => Some(t!(next_each_cause)),
+        _ => Some(Advice::command(t!(next_each_cause))),
     };
     (heals_all || commands.len() > 1).then(|| Candidate::new(commands.join("; "), advice, causes))
 }

@@ -10,6 +10,7 @@ use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::why::assessment::Assessment;
 use crate::observe::why::assessment::part::{Part, Parts};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, shortened};
 use crate::observe::why::base::question::Abort;
@@ -74,7 +75,7 @@ pub(super) fn checked(search: &mut Search<'_>, now: &Assessment, finding: Findin
     let mut updated = plan::updated_services(cx, &own.command).into_iter();
     if let Some(rollback) = updated.find_map(|service| update::way_back(cx, service)) {
         own.command = rollback;
-        own.advice = Some(t!(next_rollback));
+        own.advice = Some(Advice::command(t!(next_rollback)));
     }
     let alone = Checked::new(search, own);
     // The harm may come from another fault: a frozen node does not learn that a restart has moved tasks.

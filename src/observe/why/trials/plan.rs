@@ -4,6 +4,7 @@ use super::candidate::{Candidate, Disruption};
 use super::trial::Trial;
 use crate::engine::Duration;
 use crate::i18n::t;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::Finding;
 use crate::observe::why::rules::advice::change;
@@ -56,7 +57,11 @@ pub(super) fn merged<'a>(cx: &Context<'_>, steps: &[Step<'a>], index: usize) -> 
             && earlier.service.id == later.service.id
         {
             let command = cx.update(later.service, &format!("{} {}", earlier.flags?, later.flags?))?;
-            *step = Candidate::new(command, Some(t!(next_one_update)), [&step.causes[..], &removed.causes].concat());
+            *step = Candidate::new(
+                command,
+                Some(Advice::command(t!(next_one_update))),
+                [&step.causes[..], &removed.causes].concat(),
+            );
             return Some(steps);
         }
     }

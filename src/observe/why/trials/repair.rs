@@ -17,6 +17,7 @@ use crate::i18n::{Text, t};
 use crate::observe::why::assessment::part::{Part, Parts};
 use crate::observe::why::assessment::status::Serving;
 use crate::observe::why::assessment::{Assessment, Entry, Tone};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Alternative, Finding, Level};
 use crate::observe::why::rules::advice::change::{self, DataAccess};
@@ -216,7 +217,7 @@ fn recovers_alone(
     let wait = format!("wait {}", time.max(alone.steady_since()));
     // That a release was rolled back stays true, but Swarm is still restoring its tasks.
     if update::is_rollback_report(&finding) && own_candidate(search, &finding).is_none() {
-        return Advised::new(finding.instead(t!(next_only_wait), wait), None).observed(seen);
+        return Advised::new(finding.instead(Advice::question(t!(next_only_wait)), wait), None).observed(seen);
     }
     if later.entries.iter().any(|entry| entry.finding.has_cause_of(&finding)) {
         // With an intermittent fault, the last surveys may only have been lucky.
@@ -231,7 +232,7 @@ fn recovers_alone(
     if finding.advice.is_some() && finding.wait().is_none() && own_candidate(search, &finding).is_none() {
         return Advised::new(finding, Some(later)).observed(seen);
     }
-    let finding = finding.instead(t!(next_only_wait), wait);
+    let finding = finding.instead(Advice::question(t!(next_only_wait)), wait);
     Advised::new(finding, Some(later)).observed(seen).observed(alone.cost())
 }
 
@@ -291,10 +292,10 @@ fn with_plan(search: &Search<'_>, harmed: &Parts, plan: &Plan<'_>, advised: Advi
     }
     let advice = match &plan.steps[..] {
         [(_, step)] => step.advice.clone(),
-        _ if !finding.faults.is_empty() => Some(t!(next_each_cause)),
-        _ => Some(t!(next_sequence)),
+        _ if !finding.faults.is_empty() => Some(Advice::command(t!(next_each_cause))),
+        _ => Some(Advice::command(t!(next_sequence))),
     };
-    let advice = advice.map(|advice| Text::join(cautions.into_iter().chain([advice]), " "));
+    let advice = advice.map(|advice| cautions.iter().rev().fold(advice, Advice::after));
     let reminder = edits.iter().any(|edit| change::is_deploy(cx, edit)).then(|| change::stack_file_reminder(&finding));
     finding.observations.extend(reading::success(search, harmed, plan));
     if finding.restores() && left.is_empty() {

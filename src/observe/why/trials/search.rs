@@ -8,6 +8,7 @@ use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::why::assessment::part::{Part, Parts};
 use crate::observe::why::assessment::{Assessment, status};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::finding::Finding;
 use crate::observe::why::base::question::Abort;
 use crate::observe::why::chain::services::rollout::is_outdated;
@@ -213,7 +214,7 @@ impl<'a> Search<'a> {
                 && let Some(Edited::Service { new, .. }) = step.reverses.map(|edit| &edit.what)
                 && let Some(restart) = self.trials.cx.update(new, "--force")
             {
-                let restart = Candidate::new(restart, Some(t!(next_replace_tasks)), Vec::new());
+                let restart = Candidate::new(restart, Some(Advice::command(t!(next_replace_tasks))), Vec::new());
                 steps.insert(index, (pause, restart.pinned(self.trials.cx).pop().unwrap_or(restart)));
                 if !self.has_tried(&line(&steps)) {
                     plan = self.attempt(steps).ok().flatten().unwrap_or(plan);

@@ -133,7 +133,7 @@ impl History<'_> {
     }
 
     /// For a host that has rejoined, the newest record of its current node.
-    pub(in crate::observe::why::chain) fn joined_again(&self, node_name: &str) -> Option<usize> {
+    pub(in crate::observe::why) fn joined_again(&self, node_name: &str) -> Option<usize> {
         let (index, key) = self.join_record(self.records.len(), node_name)?;
         self.join_record(index, node_name)?;
         self.newest(|event| matches!(event, TraceEvent::Node { node, .. } if *node == key))

@@ -189,9 +189,8 @@ pub(in crate::observe::why) fn start_first_deadlock_note(world: &World, task: &T
     if stored.status.state != TaskState::Pending || !rollout.starts_first() || !older.any(blocks) {
         return None;
     }
-    let flags = rollout::stop_first_flags(rollout, service);
     let kind = rollout.kind();
-    Some(t!(why_start_first_deadlock, task = docker_name_of(stored), service = task.service, kind, flags))
+    Some(t!(why_start_first_deadlock, task = docker_name_of(stored), kind))
 }
 
 /// A task's node is still pulling its image.

@@ -5,6 +5,7 @@
 use super::flags;
 use crate::engine::Time;
 use crate::i18n::{Text, t};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, shortened};
 use crate::observe::why::rules::cluster::node;
@@ -217,7 +218,7 @@ pub(in crate::observe::why) fn removal(cx: &Context<'_>, had_it: impl Fn(&Servic
     cx.world.env.edits().find_map(|edit| match &edit.what {
         Edited::Removed(old) if had_it(old) && cx.service(old.name()).is_none() => {
             let finding = Finding::error(t!(cause_service_removed, service = old.name())).fact(evidence(cx, edit));
-            Some(finding.advise(t!(next_create_again)).run(cx.manager("docker service ls")))
+            Some(finding.advise(Advice::change(t!(next_create_again), [])).run(cx.manager("docker service ls")))
         }
         _ => None,
     })

@@ -45,15 +45,25 @@ pub(in crate::observe::why::rules) fn home<'a>(
         .min_by_key(|(mount, home)| (declared.iter().all(|own| own.source != mount.source), home.database.is_none()))
 }
 
+/// The other anonymous volumes of such a service's image, such as MongoDB's `/data/configdb`, may stay empty.
+pub(super) fn has_database_in_named_volume(cx: &Context<'_>, service: &Service) -> bool {
+    home(cx, service).is_some_and(|(_, home)| home.database.is_some())
+}
+
+pub(super) fn has_content(mount: &DataMount, host: &Host) -> bool {
+    let copy = mount.copy_on(host);
+    copy.has_files || copy.database.is_some()
+}
+
 /// Whether a task with these constraints could start on a host now.
 pub(in crate::observe::why::rules) fn can_run_on(cx: &Context<'_>, host: &Host, constraints: &[Constraint]) -> bool {
     let satisfies = cx.node_of(host).is_some_and(|node| constraints.iter().all(|constraint| constraint.matches(node)));
     satisfies && cx.swarm.contains(host.id) && node::unavailable(cx, host).is_none()
 }
 
-/// Whether more than one node satisfies the constraints.
+/// Whether more than one host satisfies the constraints.
 pub(in crate::observe::why::rules) fn may_move(cx: &Context<'_>, constraints: &[Constraint]) -> bool {
-    cx.nodes().filter(|node| constraints.iter().all(|constraint| constraint.matches(node))).count() > 1
+    cx.present_nodes().filter(|node| constraints.iter().all(|constraint| constraint.matches(node))).count() > 1
 }
 
 pub(in crate::observe::why) fn pin_flag(cx: &Context<'_>, host: &Host) -> String {

@@ -1,6 +1,7 @@
 //! What a forced cluster lacks, and the former managers still hold. They erase their logs once they reach it.
 
 use crate::i18n::{Text, t};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::Line;
 use crate::observe::why::base::finding::{Finding, some_of, some_texts};
@@ -180,10 +181,10 @@ impl<'a> Lacking<'a> {
     }
 
     /// How to get an object back, and the line for it.
-    fn advice(&self, object: &Written) -> (Text, Option<String>) {
+    fn advice(&self, object: &Written) -> (Advice, Option<String>) {
         match self.rescue(object) {
-            Some(line) => (t!(next_rescue), Some(line)),
-            None => (t!(next_back_up_logs, nodes = self.holders()), None),
+            Some(line) => (Advice::command(t!(next_rescue)), Some(line)),
+            None => (Advice::outside(t!(next_back_up_logs, nodes = self.holders())), None),
         }
     }
 }
@@ -192,7 +193,7 @@ impl<'a> Lacking<'a> {
 pub(in crate::observe::why) fn remark(cx: &Context<'_>) -> Vec<Line> {
     let Some(lacking) = Lacking::of_forced_cluster(cx) else { return Vec::new() };
     let (advice, line) = lacking.advice(&lacking.objects[0].0);
-    [Line::Note(lacking.statement()), Line::Detail(advice)].into_iter().chain(line.map(Line::Command)).collect()
+    [Line::Note(lacking.statement()), Line::Detail(advice.text)].into_iter().chain(line.map(Line::Command)).collect()
 }
 
 /// Explains an object that only the former managers have.

@@ -4,6 +4,7 @@ use super::node;
 use crate::i18n::t;
 use crate::net::{HostId, Quality};
 use crate::observe::faults::{FaultId, FaultKind, LinkSet, PoorLinks};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity};
 use crate::observe::why::rules::networking::network;
@@ -55,7 +56,7 @@ pub(in crate::observe::why::rules) fn flapping(cx: &Context<'_>, from: &Host, to
 fn flaps(cx: &Context<'_>, links: &LinkSet) -> Finding {
     Finding::error(t!(cause_link_flaps, links = links.text(cx.world)))
         .naming([FaultId::Links(FaultKind::Flap, links.clone())])
-        .advise(t!(next_heal))
+        .advise(Advice::command(t!(next_heal)))
         .run(links.command(cx.world, "flap=off"))
 }
 
@@ -67,7 +68,7 @@ pub(in crate::observe::why::rules) fn cut(cx: &Context<'_>, from: &Host, to: &Ho
         cause = t!(answer_sentence, text = fault.description);
     }
     let partition = cx.partition().and_then(|partition| partition.between(from.id, to.id));
-    let finding = partition.unwrap_or_else(|| Finding::error(cause).advise(t!(next_heal)));
+    let finding = partition.unwrap_or_else(|| Finding::error(cause).advise(Advice::command(t!(next_heal))));
     finding.naming(fault.map(|fault| fault.id.clone())).run("heal".to_owned())
 }
 
@@ -129,5 +130,5 @@ pub(in crate::observe::why::rules) fn finding(cx: &Context<'_>, poor: &PoorLinks
         quality if quality >= Quality::Unstable && carries_heartbeats => Finding::warning(t!(cause_poor_link, fault)),
         _ => Finding::warning(t!(cause_poor_worker_link, fault)),
     };
-    finding.naming([poor.id()]).advise(t!(next_heal)).run(poor.repair(cx.world))
+    finding.naming([poor.id()]).advise(Advice::command(t!(next_heal))).run(poor.repair(cx.world))
 }

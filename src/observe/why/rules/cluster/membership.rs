@@ -3,8 +3,10 @@
 use super::{node, quorum};
 use crate::engine::Duration;
 use crate::i18n::{id, t};
+use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, Level};
+use crate::observe::why::rules::advice::effects;
 use crate::observe::why::rules::networking::network;
 use crate::shell::quote;
 use crate::swarm::object::{Node, NodeState, Role};
@@ -34,7 +36,7 @@ pub(in crate::observe::why::rules) fn with_rejoin(cx: &Context<'_>, host: &Host,
         return finding;
     }
     match join_command(cx, host) {
-        Some(join) => finding.instead(t!(next_join_again), replacing_node(cx, host, join)),
+        Some(join) => finding.instead(Advice::command(t!(next_join_again)), replacing_node(cx, host, join)),
         None => finding,
     }
 }
@@ -46,6 +48,20 @@ pub(super) fn leave_and_join(cx: &Context<'_>, host: &Host) -> Option<String> {
         Some(join) => format!("{leave}; {}", replacing_node(cx, host, join)),
         None => leave,
     })
+}
+
+/// The line that brings back a host which has left the swarm or was removed from it, and the node that it will be.
+pub(in crate::observe::why::rules) fn readmission(cx: &Context<'_>, host: &Host) -> Option<(String, Node)> {
+    let line = match removed(cx, host) {
+        Some(_) => join_once_free(cx, host).and(leave_and_join(cx, host))?,
+        // Its old entry must be demoted first.
+        None if cx.votes(host) => return None,
+        None => replacing_node(cx, host, join_command(cx, host)?),
+    };
+    // The ID is another node's, so no constraint that selects this host by its ID holds.
+    let mut node = cx.present_nodes().find(|other| other.host != host.id)?.clone();
+    node.spec.labels = cx.node_of(host).map(|old| old.spec.labels.clone()).unwrap_or_default();
+    Some((line, Node { role: Role::Worker, description: host.description.clone(), host: host.id, ..node }))
 }
 
 /// Extends a join, so that the new node takes the place and the labels of the host's old one.
@@ -82,7 +98,7 @@ pub(in crate::observe::why::rules) fn not_in_swarm(cx: &Context<'_>, host: &Host
             .harmless()
             .run(cx.manager(&format!("docker node rm --force {reference}"))),
         Role::Manager => Finding::error(t!(cause_left_as_manager, node))
-            .advise(t!(next_demote_and_remove))
+            .advise(Advice::change(t!(next_demote_and_remove), [Effect::Vacates(host.id)]))
             .run(cx.manager(&format!("docker node demote {reference}"))),
         Role::Worker => Finding::warning(t!(cause_left, node))
             .harmless()
@@ -99,7 +115,8 @@ fn is_in_this_swarm(cx: &Context<'_>, host: &Host) -> Option<bool> {
 pub(in crate::observe::why) fn removed(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let id = host.disk.node.as_ref()?.id;
     let applies = is_in_this_swarm(cx, host)? && cx.state?.gone_nodes.iter().any(|(_, gone)| *gone == id);
-    let finding = Finding::warning(t!(cause_node_removed, node = host.name)).advise(t!(next_leave_and_join));
+    let finding = Finding::warning(t!(cause_node_removed, node = host.name))
+        .advise(Advice::change(t!(next_leave_and_join), effects::rejoining(cx, host)));
     applies.then(|| finding.run(leave_and_join(cx, host)))
 }
 
@@ -107,11 +124,13 @@ pub(in crate::observe::why::rules) fn separate_swarm(cx: &Context<'_>, host: &Ho
     let is_fork = is_in_this_swarm(cx, host).filter(|_| !cx.swarm.contains(host.id))?;
     let (node, leader) = (&host.name, cx.name(cx.world.swarm_leader()?.0));
     let finding = match is_fork {
-        true => {
-            Finding::error(t!(cause_split_swarm, node, leader)).harms(Level::Degraded).advise(t!(next_choose_swarm))
-        }
+        true => Finding::error(t!(cause_split_swarm, node, leader)).harms(Level::Degraded).advise(Advice::change(
+            t!(next_choose_swarm),
+            cx.world.manager_hosts().map(|host| Effect::Restarts(host.id)),
+        )),
         false => {
-            let finding = Finding::warning(t!(cause_separate_swarm, node, leader)).advise(t!(next_leave_and_join));
+            let finding = Finding::warning(t!(cause_separate_swarm, node, leader))
+                .advise(Advice::change(t!(next_leave_and_join), effects::rejoining(cx, host)));
             finding.fact(host.manages().then(|| t!(evidence_leaving_deletes, node)))
         }
     };
@@ -137,7 +156,8 @@ pub(in crate::observe::why::rules) fn stale_entry(cx: &Context<'_>, host: &Host)
     let ids = |nodes: &[&Node]| nodes.iter().map(|node| node.id.text()).collect::<Vec<_>>().join(" ");
     let managers: Vec<&Node> = old.iter().copied().filter(|node| node.role == Role::Manager).collect();
     if !managers.is_empty() && cx.raft_members.iter().any(|member| member.host.id == host.id && member.is_stale()) {
-        let finding = finding.fact(t!(why_stale_member, node = host.name)).advise(t!(next_demote_and_remove));
+        let finding =
+            finding.fact(t!(why_stale_member, node = host.name)).advise(Advice::change(t!(next_demote_and_remove), []));
         return Some(finding.run(cx.manager(&format!("docker node demote {}", ids(&managers)))));
     }
     let force = if old.iter().all(|node| node.status.state == NodeState::Down) { "" } else { " --force" };

@@ -4,8 +4,10 @@ use super::{link, membership, quorum};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
 use crate::observe::faults::{FaultId, FaultKind};
+use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Level, Severity};
+use crate::observe::why::rules::advice::effects;
 use crate::observe::why::rules::networking::{network, ports};
 use crate::observe::why::rules::tasks::placement;
 use crate::swarm::network::{DATA_PORT, ESP_PROTOCOL, GOSSIP_PORT};
@@ -63,7 +65,7 @@ pub(in crate::observe::why) fn faults(cx: &Context<'_>, host: &Host) -> Vec<Find
         let is_drained = cx.node_of(host).is_some_and(|node| node.spec.availability == Availability::Drain);
         let is_removed = membership::removed(cx, host).is_some();
         if is_removed {
-            let advice = t!(next_leave_removed, node = host.name);
+            let advice = Advice::question(t!(next_leave_removed, node = host.name));
             return vec![finding.instead(advice, cx.manager("docker node ls")).harmless()];
         }
         return vec![if is_removed || (is_drained && !host.manages()) { finding.harmless() } else { finding }];
@@ -109,7 +111,7 @@ pub(in crate::observe::why) fn stopped(cx: &Context<'_>, host: &Host) -> Option<
         DaemonState::Killed | DaemonState::Stopped if let Some(error) = cx.world.config_error(host.id) => {
             fault(FaultKind::Daemon, host, t!(cause_daemon_stopped, node))
                 .fact(t!(evidence_daemon_config, error))
-                .advise(t!(next_correct_daemon_config))
+                .advise(Advice::outside(t!(next_correct_daemon_config)))
         }
         DaemonState::Killed | DaemonState::Stopped => fault(FaultKind::Daemon, host, t!(cause_daemon_stopped, node))
             .run(cx.on(host, "sudo systemctl start docker")),
@@ -134,9 +136,12 @@ pub(in crate::observe::why::rules) fn wrong_address(cx: &Context<'_>, host: &Hos
     // The only manager has no swarm to join again.
     let is_only_manager = host.manages() && cx.raft_members.len() == 1;
     let advice = if is_only_manager && cx.services().next().is_none() {
-        t!(next_init_with_address, node = host.name, address = host.interface)
+        Advice::change(
+            t!(next_init_with_address, node = host.name, address = host.interface),
+            effects::leaving(cx, host),
+        )
     } else {
-        t!(next_rejoin_with_address)
+        Advice::change(t!(next_rejoin_with_address), effects::rejoining(cx, host))
     };
     host.disk.node.is_some().then(|| finding.advise(advice).run(cx.on(host, "ip addr")))
 }
@@ -145,8 +150,8 @@ fn locked(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let unlock = cx.on(host, "docker swarm unlock").filter(|_| host.is_locked())?;
     let finding = Finding::error(t!(cause_locked, node = host.name));
     Some(match cx.manager("docker swarm unlock-key -q") {
-        Some(key) => finding.advise(t!(next_unlock)).run(format!("{key} | {unlock}")),
-        None => finding.advise(t!(next_unlock_saved_key)).run(unlock),
+        Some(key) => finding.advise(Advice::command(t!(next_unlock))).run(format!("{key} | {unlock}")),
+        None => finding.advise(Advice::command(t!(next_unlock_saved_key))).run(unlock),
     })
 }
 
@@ -186,7 +191,7 @@ pub(super) fn root_out_of_date(cx: &Context<'_>, host: &Host, holder: &Host) -> 
     }
     let remaining = Duration::from_secs((error.bound - error.wall).as_secs() + 1);
     let finding = Finding::error(t!(cause_root_not_yet_valid, node = host.name, remaining));
-    Some(finding.advise(t!(next_wait)).run(format!("wait {remaining}")))
+    Some(finding.advise(Advice::question(t!(next_wait))).run(format!("wait {remaining}")))
 }
 
 pub(super) fn skewed_clock(cx: &Context<'_>, host: &Host) -> Finding {
@@ -196,7 +201,9 @@ pub(super) fn skewed_clock(cx: &Context<'_>, host: &Host) -> Finding {
         true => (t!(cause_clock_ahead, node, offset), '-'),
         false => (t!(cause_clock_behind, node, offset), '+'),
     };
-    fault(FaultKind::Clock, host, cause).advise(t!(next_set_clock)).run(format!("clock {node} {sign}{offset}"))
+    fault(FaultKind::Clock, host, cause)
+        .advise(Advice::command(t!(next_set_clock)))
+        .run(format!("clock {node} {sign}{offset}"))
 }
 
 fn expired_certificate(cx: &Context<'_>, host: &Host) -> Option<Finding> {
@@ -206,14 +213,21 @@ fn expired_certificate(cx: &Context<'_>, host: &Host) -> Option<Finding> {
         return None;
     }
     let finding = Finding::error(t!(cause_certificate_expired, node = host.name));
-    let finding = finding.advise(t!(next_leave_and_join)).run(membership::leave_and_join(cx, host));
+    let finding = finding
+        .advise(Advice::change(t!(next_leave_and_join), effects::rejoining(cx, host)))
+        .run(membership::leave_and_join(cx, host));
     Some(match cx.node_of(host).filter(|_| cx.leader.is_some()) {
-        Some(node) if node.spec.role == Role::Manager && cx.votes(host) => finding
-            .instead(t!(next_demote_and_rejoin), cx.manager(&format!("docker node demote {}", reference(cx, node)))),
+        Some(node) if node.spec.role == Role::Manager && cx.votes(host) => finding.instead(
+            Advice::change(t!(next_demote_and_rejoin), effects::rejoining(cx, host)),
+            cx.manager(&format!("docker node demote {}", reference(cx, node))),
+        ),
         Some(_) => finding,
         // Without a leader it could not join again, and its log may be the only copy of the swarm's state.
-        None if host.manages() => finding.instead(t!(next_keep_manager_state), cx.docker_on(host, "docker info")),
-        None => finding.instead(t!(next_managers_first), "why quorum".to_owned()),
+        None if host.manages() => finding.instead(
+            Advice::change(t!(next_keep_manager_state), [Effect::Restarts(host.id)]),
+            cx.docker_on(host, "docker info"),
+        ),
+        None => finding.instead(Advice::question(t!(next_managers_first)), "why quorum".to_owned()),
     })
 }
 
@@ -230,7 +244,7 @@ fn not_started(cx: &Context<'_>, host: &Host) -> Option<Finding> {
         false => t!(cause_swarm_not_started, node = host.name),
     };
     let finding = Finding::error(cause).quote(t!(evidence_status), [error]);
-    Some(finding.advise(t!(next_restart_daemon)).run(cx.on(host, "sudo systemctl restart docker")))
+    Some(finding.advise(Advice::command(t!(next_restart_daemon))).run(cx.on(host, "sudo systemctl restart docker")))
 }
 
 /// The leader cannot connect to a node that is to become a manager.
@@ -303,7 +317,7 @@ pub(in crate::observe::why::rules) fn disk_full(cx: &Context<'_>, host: &Host) -
         t!(cause_disk_full, node = host.name)
     };
     let finding = host.disk.full.then(|| fault(FaultKind::Disk, host, cause))?;
-    Some(finding.advise(t!(next_free_disk)).run(format!("disk {} ok", host.name)))
+    Some(finding.advise(Advice::command(t!(next_free_disk))).run(format!("disk {} ok", host.name)))
 }
 
 fn slow_disk(_: &Context<'_>, host: &Host) -> Option<Finding> {

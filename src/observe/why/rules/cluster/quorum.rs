@@ -4,6 +4,7 @@ use super::{link, membership, node};
 use crate::i18n::{Text, ToText, id, t};
 use crate::net::HostId;
 use crate::observe::faults::{ActiveFault, FaultId, FaultKind};
+use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::Line;
 use crate::observe::why::base::finding::{Alternative, Finding, Level, Severity, some_of};
@@ -43,7 +44,7 @@ fn absence(cx: &Context<'_>, member: RaftMember<'_>, members: &[RaftMember<'_>])
     if member.is_stale() && is_demoted(cx.world, host) {
         let finding = Finding::error(t!(why_demoted_member, node = host.name));
         let Some(command) = second_demotion(cx, host) else { return Some(finding) };
-        return Some(finding.advise(t!(next_demote_again)).run(command));
+        return Some(finding.advise(Advice::command(t!(next_demote_again))).run(command));
     }
     if member.is_stale() {
         let entry = membership::stale_entry(cx, host).or_else(|| membership::not_in_swarm(cx, host));
@@ -113,12 +114,13 @@ pub(in crate::observe::why) fn lost(cx: &Context<'_>) -> Option<Finding> {
     let survivor = survivor(cx);
     let (restore, last_resort) = match survivor {
         Some(host) if host.autolock_prevents_recovery(&cx.world.env) => {
-            (t!(next_restore_autolocked, node = host.name), Some("look raft".to_owned()))
+            (Advice::outside(t!(next_restore_autolocked, node = host.name)), Some("look raft".to_owned()))
         }
-        Some(host) => {
-            (t!(next_restore_quorum, node = host.name), cx.docker_on(host, "docker swarm init --force-new-cluster"))
-        }
-        None => (t!(next_restore_managers), None),
+        Some(host) => (
+            Advice::change(t!(next_restore_quorum, node = host.name), [Effect::Restarts(host.id)]),
+            cx.docker_on(host, "docker swarm init --force-new-cluster"),
+        ),
+        None => (Advice::outside(t!(next_restore_managers)), None),
     };
     let mut repaired = None;
     if let Some(Finding { cause, faults, advice, command, .. }) = repair {
@@ -131,8 +133,8 @@ pub(in crate::observe::why) fn lost(cx: &Context<'_>) -> Option<Finding> {
             && finding.advice.is_none()
             && !host.autolock_prevents_recovery(&cx.world.env)
         {
-            finding.advice = Some(t!(next_return_managers));
-            let advice = t!(next_force_new_cluster, node = host.name);
+            finding.advice = Some(Advice::command(t!(next_return_managers)));
+            let advice = Advice::change(t!(next_force_new_cluster, node = host.name), [Effect::Restarts(host.id)]);
             finding.alternative = Some(Alternative { heading: t!(answer_if_gone), advice, command: None });
         }
         finding = cx.with_known_state(|known| with_data_first(known, finding));
@@ -141,7 +143,7 @@ pub(in crate::observe::why) fn lost(cx: &Context<'_>) -> Option<Finding> {
     }
     let mut advice = finding.advice.clone().unwrap_or(restore);
     if let Some(cause) = repaired {
-        advice = Text::join([cause, advice], " ");
+        advice = advice.after(&cause);
     }
     let unlocking = cx.hosts().find(|host| host.is_unlocking());
     let finding = finding.fact(unlocking.map(|host| t!(evidence_unlock_waits, node = host.name)));
@@ -181,7 +183,7 @@ fn with_data_first(cx: &Context<'_>, finding: Finding) -> Finding {
     if repairs.is_empty() {
         return finding;
     }
-    let advice = t!(next_data_first, nodes = some_of(nodes), services = some_of(services));
+    let advice = Advice::command(t!(next_data_first, nodes = some_of(nodes), services = some_of(services)));
     finding.instead(advice, format!("{}; {line}", repairs.join("; ")))
 }
 
@@ -196,7 +198,8 @@ fn survivor<'a>(cx: &Context<'a>) -> Option<&'a Host> {
 /// `--force-new-cluster` has failed on an autolocked manager. Docker's errors then suggest commands that erase its state.
 pub(in crate::observe::why::rules) fn failed_recovery(cx: &Context<'_>, host: &Host) -> Option<Finding> {
     let node = host.run.discarded.then_some(&host.name)?;
-    let finding = Finding::error(t!(cause_failed_recovery, node)).advise(t!(next_restart_and_unlock, node));
+    let finding =
+        Finding::error(t!(cause_failed_recovery, node)).advise(Advice::command(t!(next_restart_and_unlock, node)));
     Some(finding.run(cx.on(host, "sudo systemctl restart docker")))
 }
 
@@ -246,7 +249,12 @@ pub(super) fn reconnecting(cx: &Context<'_>, host: Option<HostId>) -> Option<Fin
     };
     let cause = t!(cause_tcp_backoff, from = longest.from.name, to = longest.to.name, seconds = longest.seconds);
     let finding = Finding::warning(cause).lines(others.iter().take(3).map(describe).map(Line::Detail));
-    Some(finding.fact(t!(evidence_tcp_doubles)).advise(t!(next_wait_for_tcp)).run(format!("wait {}s", longest.seconds)))
+    Some(
+        finding
+            .fact(t!(evidence_tcp_doubles))
+            .advise(Advice::question(t!(next_wait_for_tcp)))
+            .run(format!("wait {}s", longest.seconds)),
+    )
 }
 
 fn degraded(cx: &Context<'_>) -> Option<Finding> {

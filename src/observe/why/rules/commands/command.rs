@@ -3,8 +3,10 @@
 use super::{ping, refusal, waiting, write};
 use crate::engine::{Duration, Time};
 use crate::i18n::{id, t};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{self, Finding, Severity, between, shortened};
+use crate::observe::why::rules::advice::effects;
 use crate::observe::why::rules::cluster::membership;
 use crate::observe::why::rules::requests::request;
 use crate::observe::why::rules::services::{service, stack};
@@ -196,8 +198,15 @@ fn had_no_leader(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     if !has_leader_again || !command.output.contains("does not have a leader") {
         return None;
     }
-    let listing = cx.docker_on(cx.world.host(command.host), "docker node ls");
-    Some(Finding::error(t!(cause_had_no_leader, program = command.title())).instead(t!(next_check_and_repeat), listing))
+    let finding = Finding::error(t!(cause_had_no_leader, program = command.title()));
+    let join = membership::join_command(cx, cx.world.host(command.host)).filter(|_| command.docker == "swarm join");
+    Some(match join {
+        Some(join) => finding.instead(Advice::command(t!(next_repeat_join)), join),
+        None => {
+            let advice = Advice::change(t!(next_check_and_repeat), effects::of_typed(cx, command));
+            finding.instead(advice, cx.manager("docker node ls"))
+        }
+    })
 }
 
 /// An error that no rule knows. Docker puts the specific part last.
@@ -220,7 +229,10 @@ fn unrecognised(cx: &Context<'_>, command: &Command<'_>) -> Finding {
     let finding = Finding::error(cause).run(file.or(help.flatten()).unwrap_or_else(|| "why".to_owned()));
     let is_from_docker = ["--help", "from daemon", "docker: "].iter().any(|phrase| command.output.contains(phrase));
     match matches!(command.docker, "exec" | "run") && !is_from_docker {
-        true => finding.instead(t!(next_inside_container), cx.docker_on(cx.world.host(command.host), "docker ps -a")),
+        true => finding.instead(
+            Advice::question(t!(next_inside_container)),
+            cx.docker_on(cx.world.host(command.host), "docker ps -a"),
+        ),
         false => finding,
     }
 }

@@ -1,8 +1,11 @@
 //! Rules for commands that Docker refuses. Each recognises Docker's error, and states the rule of Swarm behind it.
 
+use super::member_refusal;
 use crate::i18n::{Text, t};
+use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, Severity, between, some_of};
+use crate::observe::why::rules::advice::effects;
 use crate::observe::why::rules::cluster::{membership, node, quorum};
 use crate::observe::why::rules::networking::{network, ports};
 use crate::observe::why::rules::services::stack::{self, Deploy};
@@ -18,7 +21,7 @@ const RULES: &[(&str, Rule)] = &[
     ("Worker nodes can't be used", on_worker),
     ("connect this node to swarm", outside_swarm),
     ("This node is not part of a swarm", outside_swarm),
-    ("already part of a swarm", already_joined),
+    ("already part of a swarm", member_refusal::already_joined),
     ("join token", wrong_token),
     ("does not match fingerprint", wrong_token),
     ("does not have a leader", host_or_quorum),
@@ -31,11 +34,11 @@ const RULES: &[(&str, Rule)] = &[
     ("docker API", host_or_quorum),
     ("powered off", host_or_quorum),
     ("no space left", no_space),
-    ("participating as a manager", |cx, _| listed(cx, t!(cause_manager_leaving), "node")),
-    ("must be demoted to worker", remove_manager),
-    ("is not down and can't be removed", |cx, _| listed(cx, t!(cause_node_not_down), "node")),
-    ("demote the last manager", |cx, _| listed(cx, t!(cause_last_manager), "node")),
-    ("loss of quorum", |_, _| Some(Finding::error(t!(cause_would_lose_quorum)).run("why quorum".to_owned()))),
+    ("participating as a manager", member_refusal::manager_leaving),
+    ("must be demoted to worker", member_refusal::remove_manager),
+    ("is not down and can't be removed", member_refusal::not_down),
+    ("demote the last manager", member_refusal::last_manager),
+    ("loss of quorum", member_refusal::would_lose_quorum),
     ("is ambiguous", ambiguous_node),
     ("only updates to Labels are allowed", immutable_file),
     ("is in use by the following service", file_in_use),
@@ -57,10 +60,10 @@ const RULES: &[(&str, Rule)] = &[
     ("ingress network cannot be removed", |cx, _| listed(cx, t!(cause_ingress_in_use), "service")),
     ("Pool overlaps", |cx, _| listed(cx, t!(cause_subnet_taken), "network")),
     ("is already in use by service", port_in_use),
-    ("can't be used with dnsrr mode", |cx, _| listed(cx, t!(cause_dnsrr_ingress), "service")),
-    ("service mode change is not allowed", |cx, _| listed(cx, t!(cause_mode_change), "service")),
-    ("scale can only be used with replicated", |cx, _| listed(cx, t!(cause_scale_global), "node")),
-    ("replicas can only be used with replicated", |cx, _| listed(cx, t!(cause_scale_global), "node")),
+    ("can't be used with dnsrr mode", dnsrr_ingress),
+    ("service mode change is not allowed", mode_change),
+    ("scale can only be used with replicated", scale_global),
+    ("replicas can only be used with replicated", scale_global),
     ("does not have a previous spec", |cx, _| listed(cx, t!(cause_no_previous_spec), "service")),
     ("No such container", container_elsewhere),
     ("no such service", short_service_name),
@@ -116,12 +119,15 @@ fn unknown_driver(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
 fn undefined_in_stack(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     ["config", "network", "secret", "volume"].into_iter().find_map(|kind| {
         let name = between(command.output, &format!("undefined {kind} \""), "\"")?;
-        in_file(cx, command, t!(cause_undefined_in_stack, name, key = format!("{kind}s")))
+        let advice = Advice::outside(t!(next_define_in_stack, key = format!("{kind}s")));
+        Some(in_file(cx, command, t!(cause_undefined_in_stack, name))?.advise(advice))
     })
 }
 
 fn job_with_update_config(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
-    in_file(cx, command, t!(cause_job_update_config)).or_else(|| listed(cx, t!(cause_job_update_config), "service"))
+    let cause = t!(cause_job_update_config);
+    let finding = in_file(cx, command, cause.clone()).or_else(|| listed(cx, cause, "service"))?;
+    Some(finding.advise(Advice::edit(t!(next_remove_update_config), refused_services(cx, command))))
 }
 
 fn on_worker(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
@@ -132,7 +138,7 @@ fn on_worker(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     let is_query = ["ls", "ps", "inspect", "services"].iter().any(|verb| command.docker.ends_with(verb));
     let next =
         if is_query { cx.manager(&command.line()) } else { manager.map(|manager| format!("on {}", manager.name)) };
-    Some(finding.advise(t!(next_on_manager)).run(next))
+    Some(finding.advise(Advice::change(t!(next_on_manager), effects::of_typed(cx, command))).run(next))
 }
 
 fn outside_swarm(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
@@ -143,23 +149,6 @@ fn outside_swarm(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
         .and_then(|join| membership::join_obstacle(cx, join));
     let finding = || Some(membership::not_in_swarm(cx, host)?.rated(Severity::Error));
     quorum::failed_recovery(cx, host).or(pending).or_else(finding)
-}
-
-fn already_joined(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
-    let host = host(cx, command);
-    if host.disk.node.is_none() {
-        let finding = Finding::error(t!(cause_join_pending, node = host.name));
-        let obstacle = membership::join_obstacle(cx, command).map(|finding| finding.cause);
-        return Some(finding.fact(obstacle).run(cx.docker_on(host, "docker info")));
-    }
-    let stale = membership::removed(cx, host).or_else(|| membership::separate_swarm(cx, host));
-    // Leaving would erase a Raft log that recovery needs, and a role cannot change without a quorum.
-    if stale.is_none()
-        && let Some(lost) = quorum::lost(cx)
-    {
-        return Some(lost.after(t!(cause_joined_without_quorum, node = host.name)));
-    }
-    stale.or_else(|| plain(cx, command, t!(cause_already_joined, node = host.name), "docker info"))
 }
 
 fn wrong_token(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
@@ -189,8 +178,35 @@ fn host_or_quorum(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     own.or_else(|| is_swarm_command.then(swarm)?)
 }
 
-fn remove_manager(cx: &Context<'_>, _: &Command<'_>) -> Option<Finding> {
-    listed(cx, t!(cause_remove_manager), "node").map(|finding| finding.advise(t!(next_demote_and_remove)))
+/// The services that a command names, or that a deploy has failed to update.
+fn refused_services<'a>(cx: &Context<'a>, command: &Command<'_>) -> Vec<&'a Service> {
+    match between(command.output, "failed to update service ", ":") {
+        Some(name) => Vec::from_iter(cx.service(name)),
+        None if matches!(command.docker, "service create" | "stack deploy") => Vec::new(),
+        None => command.names().filter_map(|name| cx.service(name)).collect(),
+    }
+}
+
+/// Advice that offers to remove the services of a refused command.
+fn removal(cx: &Context<'_>, command: &Command<'_>, text: Text) -> Advice {
+    Advice::change(text, refused_services(cx, command).iter().map(|service| Effect::Stops(service.name().clone())))
+}
+
+fn dnsrr_ingress(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
+    let advice = removal(cx, command, t!(next_host_mode_or_vip));
+    Some(listed(cx, t!(cause_dnsrr_ingress), "service")?.advise(advice))
+}
+
+fn mode_change(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
+    let advice = removal(cx, command, t!(next_remove_and_create));
+    Some(listed(cx, t!(cause_mode_change), "service")?.advise(advice))
+}
+
+fn scale_global(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
+    let services = refused_services(cx, command).into_iter().filter(|service| service.spec.mode.is_by_node());
+    // A constraint ends the tasks on the nodes that it excludes, and replaces the others.
+    let advice = Advice::change(t!(next_choose_nodes), services.map(|own| Effect::Stops(own.name().clone())));
+    Some(listed(cx, t!(cause_scale_global), "node")?.advise(advice))
 }
 
 fn ambiguous_node(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
@@ -203,15 +219,23 @@ fn file_kind(command: &Command<'_>) -> &'static str {
     if command.output.lines().last().is_some_and(|line| line.contains("secret")) { "secret" } else { "config" }
 }
 
+fn users_of_file<'a>(cx: &Context<'a>, name: &str) -> Vec<&'a Service> {
+    let files = cx.state.into_iter().flat_map(|state| state.files.values()).filter(|file| **file.name() == *name);
+    let keys = Vec::from_iter(files.map(|file| file.key));
+    cx.services().filter(|service| service.spec.task.uses.files.iter().any(|key| keys.contains(key))).collect()
+}
+
 fn immutable_file(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     let (kind, name) = between(command.output, "failed to update ", ":")?.split_once(' ')?;
-    listed(cx, t!(cause_immutable, kind, name), kind).map(|finding| finding.advise(t!(next_rotate)))
+    listed(cx, t!(cause_immutable, kind, name), kind)
+        .map(|finding| finding.advise(Advice::edit(t!(next_rotate), users_of_file(cx, name))))
 }
 
 fn file_in_use(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     let (kind, name) = between(command.output, "desc = ", "' is in use")?.split_once(" '")?;
     let services = command.output.lines().find(|line| line.contains("is in use"))?.rsplit(": ").next()?;
-    let finding = Finding::error(t!(cause_file_in_use, kind, name, services)).advise(t!(next_rotate));
+    let finding = Finding::error(t!(cause_file_in_use, kind, name, services))
+        .advise(Advice::edit(t!(next_rotate), users_of_file(cx, name)));
     Some(finding.run(cx.service(services.split(',').next()?).and_then(|service| cx.inspect(service))))
 }
 
@@ -230,7 +254,8 @@ fn already_exists(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     match kind {
         "secret" | "config" => {
             let name = between(command.output, &format!("desc = {kind} "), " already")?;
-            listed(cx, t!(cause_immutable, kind, name), kind).map(|finding| finding.advise(t!(next_rotate)))
+            listed(cx, t!(cause_immutable, kind, name), kind)
+                .map(|finding| finding.advise(Advice::edit(t!(next_rotate), users_of_file(cx, name))))
         }
         _ => None,
     }
@@ -238,7 +263,8 @@ fn already_exists(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
 
 fn not_attachable(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     let network = between(command.output, "desc = network ", " not manually")?;
-    listed(cx, t!(cause_not_attachable, network), "network").map(|finding| finding.advise(t!(next_attachable)))
+    let users = cx.networks().filter(|own| **own.name() == *network).flat_map(|own| network::users(cx, own));
+    Some(listed(cx, t!(cause_not_attachable, network), "network")?.advise(Advice::edit(t!(next_attachable), users)))
 }
 
 fn network_in_use(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
@@ -260,7 +286,7 @@ fn network_in_use(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     if users.is_empty() {
         return Some(
             Finding::error(t!(cause_network_still_held, network = name))
-                .advise(t!(next_wait))
+                .advise(Advice::question(t!(next_wait)))
                 .run("wait 15s".to_owned()),
         );
     }
@@ -279,7 +305,8 @@ fn volume_in_use(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
 fn local_network(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     let network = between(command.output, "network \"", "\"").or(between(command.output, "The network ", " "))?;
     let cause = t!(cause_local_scope, network, node = host(cx, command).name);
-    plain(cx, command, cause, "docker network ls").map(|finding| finding.advise(t!(next_create_overlay)))
+    plain(cx, command, cause, "docker network ls")
+        .map(|finding| finding.advise(Advice::change(t!(next_create_overlay), [])))
 }
 
 fn missing_network(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
@@ -296,8 +323,8 @@ fn missing_network(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
         return listed(cx, cause, "network").filter(|_| !here.manages());
     }
     if let Some(holder) = std::iter::once(here).chain(cx.hosts()).find(|host| host.engine.bridges.knows(network)) {
-        let finding =
-            Finding::error(t!(cause_local_scope, network, node = holder.name)).advise(t!(next_create_overlay));
+        let finding = Finding::error(t!(cause_local_scope, network, node = holder.name))
+            .advise(Advice::change(t!(next_create_overlay), []));
         return Some(finding.run(cx.docker_on(holder, "docker network ls")));
     }
     if let Some(full) =
@@ -309,7 +336,9 @@ fn missing_network(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
         cx.commands.iter().any(|other| other.docker == "stack rm" && other.mentions(stack::prefix(network)));
     if was_removed && command.docker == "stack deploy" && !line.contains("external") {
         return Some(
-            Finding::error(t!(cause_removal_in_progress, network)).advise(t!(next_wait)).run("wait 15s".to_owned()),
+            Finding::error(t!(cause_removal_in_progress, network))
+                .advise(Advice::question(t!(next_wait)))
+                .run("wait 15s".to_owned()),
         );
     }
     let create = cx.manager(&format!("docker network create -d overlay --attachable {}", quote(network)));
@@ -327,7 +356,8 @@ fn port_in_use(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {
     {
         return Some(deploy.prune(old).after(t!(cause_port_held, port, service)).rated(Severity::Error));
     }
-    listed(cx, t!(cause_port_in_use, port, service), "service").map(|finding| finding.advise(t!(next_other_port)))
+    listed(cx, t!(cause_port_in_use, port, service), "service")
+        .map(|finding| finding.advise(Advice::change(t!(next_other_port), effects::of_typed(cx, command))))
 }
 
 fn container_elsewhere(cx: &Context<'_>, command: &Command<'_>) -> Option<Finding> {

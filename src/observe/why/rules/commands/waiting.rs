@@ -2,6 +2,7 @@
 
 use crate::docker::Awaited;
 use crate::i18n::{id, t};
+use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, Severity, some_of};
 use crate::observe::why::rules::cluster::{node, quorum};
@@ -64,7 +65,14 @@ fn reason(cx: &Context<'_>, command: &Command<'_>, service: &Service) -> Option<
     if first.is(id::cause_finished_not_restarted) {
         let finding = Finding::warning(t!(cause_awaits_replica, task = first.cause.argument("task")?));
         let setting = if command.docker == "stack deploy" { "mode: replicated-job" } else { "--mode replicated-job" };
-        return Some(finding.advise(t!(next_job_mode, setting, service = service.name())).run(cx.list_tasks(service)));
+        return Some(
+            finding
+                .advise(Advice::change(
+                    t!(next_job_mode, setting, service = service.name()),
+                    [Effect::Stops(service.name().clone())],
+                ))
+                .run(cx.list_tasks(service)),
+        );
     }
     Some(first)
 }

@@ -4,8 +4,10 @@
 
 use crate::i18n::{Text, t};
 use crate::observe::entries;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, Severity, some_of};
+use crate::observe::why::rules::advice::effects;
 use crate::swarm::store::LineageId;
 use crate::swarm::world::Host;
 use crate::swarm::world::client_writes::EntryId;
@@ -121,23 +123,29 @@ fn last_overwrite(cx: &Context<'_>, id: EntryId) -> Option<usize> {
 fn finding(cx: &Context<'_>, command: &Command<'_>, fate: &Fate<'_>) -> Finding {
     let program = command.title();
     let finding = match fate {
-        Fate::NeverProposed => Finding::error(t!(cause_write_never_proposed, program)).advise(t!(next_repeat_write)),
-        Fate::Waiting => Finding::error(t!(cause_write_waiting, program)).advise(t!(next_check_write)),
-        Fate::Proposed(entry, outcome) => of_entry(cx, program, *entry, outcome),
+        Fate::NeverProposed => Finding::error(t!(cause_write_never_proposed, program))
+            .advise(Advice::change(t!(next_repeat_write), effects::of_typed(cx, command))),
+        Fate::Waiting => {
+            Finding::error(t!(cause_write_waiting, program)).advise(Advice::question(t!(next_check_write)))
+        }
+        Fate::Proposed(entry, outcome) => of_entry(cx, command, *entry, outcome),
     };
     let earlier = command.changed && finding.severity < Severity::Note;
     finding.fact(earlier.then(|| t!(evidence_earlier_writes))).run(listing(cx, command))
 }
 
-fn of_entry(cx: &Context<'_>, program: String, entry: EntryId, outcome: &Outcome<'_>) -> Finding {
+fn of_entry(cx: &Context<'_>, command: &Command<'_>, entry: EntryId, outcome: &Outcome<'_>) -> Finding {
+    let program = command.title();
     let EntryId { term, index, .. } = entry;
     let names = |hosts: &[&Host]| some_of(hosts.iter().map(|host| &host.name));
-    let failed = |cause: Text| Finding::error(cause).advise(t!(next_repeat_write));
+    let failed = |cause: Text| {
+        Finding::error(cause).advise(Advice::change(t!(next_repeat_write), effects::of_typed(cx, command)))
+    };
     match outcome {
         Outcome::Uncommitted(holders) => {
             let (nodes, needed) = (names(holders), cx.quorum.needed());
             let cause = t!(cause_write_uncommitted, program, index, term, nodes, needed);
-            Finding::error(cause).advise(t!(next_check_write))
+            Finding::error(cause).advise(Advice::question(t!(next_check_write)))
         }
         Outcome::Superseded(holders) => {
             failed(t!(cause_write_superseded, program, index, term, nodes = names(holders)))
@@ -155,7 +163,7 @@ fn of_entry(cx: &Context<'_>, program: String, entry: EntryId, outcome: &Outcome
         Outcome::Lost => failed(t!(cause_write_lost, program, index, term)),
         Outcome::Discarded => failed(t!(cause_write_discarded, program, index, term)),
         Outcome::Committed => {
-            Finding::note(t!(cause_write_committed, program, index, term)).advise(t!(next_keep_write))
+            Finding::note(t!(cause_write_committed, program, index, term)).advise(Advice::question(t!(next_keep_write)))
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::engine::Duration;
 use crate::i18n::t;
+use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, some_of};
 use crate::observe::why::rules::advice::caution;
@@ -27,12 +28,15 @@ pub(super) fn lost_name(cx: &Context<'_>, service: &Service) -> Option<Finding> 
     hosts.first()?;
     let (name, nodes) = (service.name(), some_of(hosts.iter().map(|host| &host.name)));
     let finding = Finding::error(t!(cause_name_lost, name, nodes));
+    let by_hand = |text| Advice::change(text, [Effect::Stops(name.clone())]);
+    let Mode::Replicated { replicas } = service.spec.mode else {
+        return Some(finding.instead(by_hand(t!(next_create_global_again)), cx.inspect(service)));
+    };
     // New tasks may start without the data, which only the user can save.
     if caution::keeps_data(cx, service) {
-        return Some(finding.advise(t!(next_save_data_and_stop_all_tasks)));
+        return Some(finding.advise(by_hand(t!(next_save_data_and_stop_all_tasks))));
     }
-    let finding = finding.advise(t!(next_stop_all_tasks));
-    let Mode::Replicated { replicas } = service.spec.mode else { return Some(finding) };
+    let finding = finding.advise(by_hand(t!(next_stop_all_tasks)));
     let scale = |replicas| cx.manager(&format!("docker service scale -d {name}={replicas}"));
     let pause = service.spec.task.stop_grace_period + GOSSIP_TIME;
     Some(finding.run(scale(0).zip(scale(replicas)).map(|(down, up)| format!("{down}; wait {pause}; {up}"))))
@@ -43,5 +47,9 @@ fn stale_address(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     let hosts = hosts_where(cx, service, |view| view.has_former_vip(service.key, name));
     hosts.first()?;
     let nodes = some_of(hosts.iter().map(|host| &host.name));
-    Some(Finding::warning(t!(cause_name_keeps_vip, name, nodes)).harmless().advise(t!(next_restart_daemons)))
+    Some(
+        Finding::warning(t!(cause_name_keeps_vip, name, nodes))
+            .harmless()
+            .advise(Advice::change(t!(next_restart_daemons), hosts.iter().map(|host| Effect::Restarts(host.id)))),
+    )
 }

@@ -3,6 +3,7 @@
 use super::{endpoint_mode, network};
 use crate::i18n::t;
 use crate::observe::nearest;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity, some_of};
 use crate::observe::why::rules::advice::change;
@@ -122,11 +123,11 @@ fn no_shared_network(cx: &Context<'_>, client: &Client<'_>, owner: &Service, nam
     let (peer, networks) = (owner.name(), cx.networks_of(owner));
     if let Some(shared) = networks.iter().find(|network| client.is_on(network)) {
         let finding = Finding::error(t!(cause_alias_elsewhere, name, service = peer, network = shared.name()));
-        return finding.advise(t!(next_use_name, name = peer)).run(cx.inspect(owner));
+        return finding.advise(Advice::edit(t!(next_use_name, name = peer), client.service)).run(cx.inspect(owner));
     }
     if client.service.is_some_and(|service| service.key == owner.key) {
         let finding = Finding::error(t!(cause_own_name_without_network, service = peer));
-        return finding.advise(t!(next_attach_network)).run(attach_to_new_network(cx, &[owner]));
+        return finding.advise(Advice::command(t!(next_attach_network))).run(attach_to_new_network(cx, &[owner]));
     }
     let is_unattached = networks.is_empty() && client.networks.is_empty();
     let cause = match is_unattached {
@@ -149,7 +150,7 @@ fn no_shared_network(cx: &Context<'_>, client: &Client<'_>, owner: &Service, nam
     let finding = Finding::error(cause)
         .fact(t!(evidence_networks, name = client.name, networks = some_of(&client.networks)))
         .fact(t!(evidence_networks, name = peer, networks = some_of(networks.iter().map(|network| network.name()))));
-    finding.advise(t!(next_share_network)).run(command)
+    finding.advise(Advice::edit(t!(next_share_network), client.service)).run(command)
 }
 
 /// The line that attaches services to an overlay network that is named after the first, and creates it if needed.
@@ -175,9 +176,11 @@ fn unknown_name(cx: &Context<'_>, client: &Client<'_>, name: &str) -> Option<Fin
         let cause = t!(cause_no_shared_network, client = client.name, service = name);
         return match peer.networks.iter().any(is_shared) {
             true => network::gossip_between(cx, client.host, host),
-            false => {
-                Some(Finding::error(cause).advise(t!(next_share_network)).run(cx.docker_on(host, "docker network ls")))
-            }
+            false => Some(
+                Finding::error(cause)
+                    .advise(Advice::edit(t!(next_share_network), client.service))
+                    .run(cx.docker_on(host, "docker network ls")),
+            ),
         };
     }
     if let Some(removal) = change::removal(cx, |old| has_name(cx, old, name)) {
@@ -189,7 +192,7 @@ fn unknown_name(cx: &Context<'_>, client: &Client<'_>, name: &str) -> Option<Fin
     };
     if let Some(service) = cx.services().find(is_called) {
         let finding = Finding::error(t!(cause_not_a_service_name, name, service = service.name()));
-        return Some(finding.advise(t!(next_use_name, name = service.name())).run(list));
+        return Some(finding.advise(Advice::edit(t!(next_use_name, name = service.name()), client.service)).run(list));
     }
     let is_internal = |name: &Arc<str>| cx.networks().any(|network| network.name() == name && network.spec.internal);
     if name.contains('.') && !client.networks.is_empty() && client.networks.iter().all(is_internal) {
@@ -201,9 +204,9 @@ fn unknown_name(cx: &Context<'_>, client: &Client<'_>, name: &str) -> Option<Fin
         cx.services().flat_map(|service| aliases(cx, service).map(|(_, alias)| alias).chain([&**service.name()]));
     let similar = nearest(name, known).or_else(|| stack::full_name(cx, name));
     Some(match similar {
-        Some(similar) => {
-            Finding::error(t!(cause_similar_name, name, similar)).advise(t!(next_use_name, name = similar)).run(list)
-        }
+        Some(similar) => Finding::error(t!(cause_similar_name, name, similar))
+            .advise(Advice::edit(t!(next_use_name, name = similar), client.service))
+            .run(list),
         None => Finding::error(t!(cause_unknown_name, name, networks = some_of(&client.networks))).run(list),
     })
 }
@@ -224,7 +227,11 @@ pub(in crate::observe::why::rules) fn two_owners(cx: &Context<'_>, service: &Ser
     let [(network, name, first), (other, _, second)] = clashes.min_by_key(rank)? else { return None };
     let networks = some_of([network.name(), other.name()].into_iter().collect::<std::collections::BTreeSet<_>>());
     let cause = t!(cause_two_owners, name, first = first.name(), second = second.name(), networks);
-    Some(Finding::warning(cause).advise(t!(next_full_names)).run(cx.manager("docker service ls")))
+    Some(
+        Finding::warning(cause)
+            .advise(Advice::edit(t!(next_full_names), [*first, *second]))
+            .run(cx.manager("docker service ls")),
+    )
 }
 
 /// A variable such as `DB_HOST` names a service that the containers cannot resolve.

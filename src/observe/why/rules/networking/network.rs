@@ -3,6 +3,7 @@
 use super::names;
 use crate::i18n::t;
 use crate::observe::faults::{FaultId, PoorLinks};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Level, Severity, some_of};
 use crate::observe::why::chain::tasks::addresses::{AddressProblem, address_problem, holders, is_full, subnet_size};
@@ -28,9 +29,11 @@ pub(in crate::observe::why) fn diagnose(cx: &Context<'_>, name: &str) -> Option<
     let Some(network) = cx.networks().find(|network| **network.name() == *name) else {
         let host = cx.hosts().find(|host| host.engine.bridges.knows(name))?;
         let finding = Finding::note(t!(cause_local_scope, network = name, node = host.name));
-        return Some(vec![finding.advise(t!(next_create_overlay)).run(cx.docker_on(host, "docker network ls"))]);
+        return Some(vec![
+            finding.advise(Advice::change(t!(next_create_overlay), [])).run(cx.docker_on(host, "docker network ls")),
+        ]);
     };
-    let services: Vec<&Service> = cx.services().filter(|service| uses(service, network)).collect();
+    let services = users(cx, network);
     let mut found = findings(cx, network);
     let involves = |trace: &_| services.iter().any(|service| request::involves(cx, trace, service));
     found.extend(request::current_failure(cx, &involves));
@@ -43,6 +46,11 @@ pub(in crate::observe::why) fn diagnose(cx: &Context<'_>, name: &str) -> Option<
     let status = status.fact((!network.spec.ingress).then(|| t!(evidence_lazy_overlay)));
     found.push(status.run(cx.manager(&format!("docker network inspect {name}"))));
     Some(found)
+}
+
+/// The services that get new tasks if a network is created again.
+pub(in crate::observe::why::rules) fn users<'a>(cx: &Context<'a>, network: &Network) -> Vec<&'a Service> {
+    cx.services().filter(|service| uses(service, network)).collect()
 }
 
 fn uses(service: &Service, network: &Network) -> bool {
@@ -112,7 +120,7 @@ pub(in crate::observe::why::rules) fn firewall(cx: &Context<'_>, known: &[&Host]
         _ => t!(cause_blocked_port, node, port),
     };
     let finding = Finding::error(cause).naming(hosts.map(|host| FaultId::Port(host.id, port)));
-    finding.advise(t!(next_open_port)).run(commands.join("; "))
+    finding.advise(Advice::command(t!(next_open_port))).run(commands.join("; "))
 }
 
 /// What blocks traffic between two hosts, in either direction.
@@ -174,8 +182,12 @@ pub(in crate::observe::why::rules) fn mtu_too_large(cx: &Context<'_>, network: &
     let cause = t!(cause_mtu, network = network.name(), needed, mtu, from = one.name, to = other.name);
     let command = cx.manager(&format!("docker network inspect {}", network.name()));
     let narrow = cx.poor_links().iter().filter(|poor| poor.limits_mtu() && poor.links.contains(one.id, other.id));
-    (mtu < needed)
-        .then(|| Finding::warning(cause).naming(narrow.map(PoorLinks::id)).advise(t!(next_set_mtu, mtu)).run(command))
+    (mtu < needed).then(|| {
+        Finding::warning(cause)
+            .naming(narrow.map(PoorLinks::id))
+            .advise(Advice::edit(t!(next_set_mtu, mtu), users(cx, network)))
+            .run(command)
+    })
 }
 
 pub(in crate::observe::why::rules) fn covers_hosts(cx: &Context<'_>, network: &Network) -> Option<Finding> {
@@ -183,16 +195,16 @@ pub(in crate::observe::why::rules) fn covers_hosts(cx: &Context<'_>, network: &N
     let cause =
         t!(cause_subnet_covers_hosts, network = network.name(), subnet = subnet.to_string(), address = host.interface);
     let command = cx.manager(&format!("docker network inspect {}", network.name()));
-    Some(Finding::warning(cause).advise(t!(next_other_subnet)).run(command))
+    Some(Finding::warning(cause).advise(Advice::edit(t!(next_other_subnet), users(cx, network))).run(command))
 }
 
 fn exhausted(cx: &Context<'_>, network: &Network) -> Option<Finding> {
     let state = cx.state.filter(|state| is_full(state, network))?;
     let (subnet, count) = subnet_size(network)?;
     let finding = Finding::warning(t!(cause_subnet_exhausted, network = network.name(), subnet, count));
-    let users = t!(why_address_users, network = network.name(), users = holders(cx.world, state, network));
+    let holders = t!(why_address_users, network = network.name(), users = holders(cx.world, state, network));
     let command = cx.manager(&format!("docker network inspect {}", network.name()));
-    Some(finding.fact(users).advise(t!(next_larger_subnet)).run(command))
+    Some(finding.fact(holders).advise(Advice::edit(t!(next_larger_subnet), users(cx, network))).run(command))
 }
 
 /// A task, or its node's load balancer, cannot get an address.

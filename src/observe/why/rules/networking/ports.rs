@@ -2,6 +2,7 @@
 
 use super::{network, proxy};
 use crate::i18n::{Text, id, t};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity, shortened, some_of};
 use crate::observe::why::rules::advice::change;
@@ -73,22 +74,23 @@ pub(in crate::observe::why::rules) fn closed(cx: &Context<'_>, container: &Conta
     let listens_elsewhere = finding.is(id::cause_wrong_target) || finding.is(id::cause_wrong_port);
     if listens_elsewhere && container.has_unknown_ports() {
         let finding = Finding::error(t!(cause_guessed_port, name, port, image, ports));
-        return Some(finding.advise(t!(next_declare_port, image, port)).run(inspect));
+        return Some(finding.advise(Advice::outside(t!(next_declare_port, image, port))).run(inspect));
     }
     let source = container.port_source();
     let has_other_ports = listens_elsewhere || finding.is(id::cause_ports_swapped);
     if has_other_ports && container.program.own && matches!(source, Source::Build | Source::StackFile) {
         let finding = Finding::error(t!(cause_port_not_exposed, name, port, ports, built = source == Source::Build));
         let advice = [t!(next_declare_port, image, port), t!(next_otherwise_use_port, ports)];
-        return Some(finding.advise(Text::join(advice, " ")).run(inspect));
+        return Some(finding.advise(Advice::outside(Text::join(advice, " "))).run(inspect));
     }
     let Some(service) = owner else { return Some(finding) };
     let wrong_image = Finding::error(t!(cause_image_port_closed, name, port, image, ports));
     if listens_elsewhere && container.spec() != &service.spec.task.api.container_spec {
-        return Some(wrong_image.advise(t!(next_await_replacement)).run(cx.list_tasks(service)));
+        return Some(wrong_image.advise(Advice::question(t!(next_await_replacement))).run(cx.list_tasks(service)));
     }
     let would_expose = finding.is(id::cause_wrong_target) && container.is_data_store() && WEB_PORTS.contains(&port);
-    let finding = if would_expose { finding.advise(t!(next_check_image)).run(inspect) } else { finding };
+    let finding =
+        if would_expose { finding.advise(Advice::question(t!(next_check_image))).run(inspect) } else { finding };
     let mut images = change::earlier(cx, service).map(|old| &old.spec.task.image);
     if listens_elsewhere
         && images
@@ -116,7 +118,7 @@ pub(in crate::observe::why::rules) fn closed_to_proxy(
         return Some(finding);
     }
     let finding = finding.after(t!(cause_proxy_wrong_port, proxy));
-    let advice = t!(next_correct_proxy_port, proxy, port, ports = some_of(open(backend)));
+    let advice = Advice::edit(t!(next_correct_proxy_port, proxy, port, ports = some_of(open(backend))), owner);
     Some(finding.advise(advice).run(owner.and_then(|service| cx.inspect(service))))
 }
 
@@ -132,7 +134,9 @@ fn mismatch(cx: &Context<'_>, container: &Container, port: u16) -> Option<Findin
         if container.health.is_none() && only_idles(container) {
             let cause = t!(cause_no_server, name, port, command = shortened(&container.program.command, 40));
             return Some(
-                Finding::error(cause).advise(t!(next_run_server)).run(service.and_then(|own| cx.inspect(own))),
+                Finding::error(cause)
+                    .advise(Advice::edit(t!(next_run_server), service))
+                    .run(service.and_then(|own| cx.inspect(own))),
             );
         }
         let finding = Finding::error(match container.health {
@@ -140,7 +144,11 @@ fn mismatch(cx: &Context<'_>, container: &Container, port: u16) -> Option<Findin
             Some(_) => t!(cause_no_listener, name, port),
         });
         let finding = finding.quote(t!(evidence_command), [&container.program.command]);
-        return Some(finding.advise(t!(next_add_health_check)).run(service.and_then(|service| cx.inspect(service))));
+        return Some(
+            finding
+                .advise(Advice::edit(t!(next_add_health_check), service))
+                .run(service.and_then(|service| cx.inspect(service))),
+        );
     };
     if let Some(finding) = service.and_then(|service| proxy::label_names_port(cx, service, port)) {
         return Some(finding.rated(Severity::Error));
@@ -163,8 +171,8 @@ fn mismatch(cx: &Context<'_>, container: &Container, port: u16) -> Option<Findin
             false => t!(cause_wrong_target, name, published = config.published, port, ports),
         };
         let advice = match may_be_swapped && !is_swapped {
-            true => t!(next_target_or_swap, published = config.published, port),
-            false => t!(next_publish_target),
+            true => Advice::command(t!(next_target_or_swap, published = config.published, port)),
+            false => Advice::edit(t!(next_publish_target), service),
         };
         let command = service.and_then(|service| cx.update(service, &flags));
         return Some(Finding::error(cause).advise(advice).run(command));
@@ -173,7 +181,11 @@ fn mismatch(cx: &Context<'_>, container: &Container, port: u16) -> Option<Findin
         Some(config) => t!(cause_published_port_inside, name, port, target = config.target),
         None => t!(cause_wrong_port, name, port, ports),
     };
-    Some(Finding::error(cause).advise(t!(next_use_port, ports)).run(service.and_then(|service| cx.inspect(service))))
+    Some(
+        Finding::error(cause)
+            .advise(Advice::outside(t!(next_use_port, ports)))
+            .run(service.and_then(|service| cx.inspect(service))),
+    )
 }
 
 /// Whether a container's command is a single program that never opens a port.
@@ -192,7 +204,9 @@ pub(in crate::observe::why::rules) fn loopback_only(
 ) -> Option<Finding> {
     let service = cx.owner(container);
     let finding = Finding::error(t!(cause_loopback_only, name = service.map_or(&container.name, Service::name), port));
-    let finding = finding.quote(t!(evidence_command), [&container.program.command]).advise(t!(next_listen_everywhere));
+    let finding = finding
+        .quote(t!(evidence_command), [&container.program.command])
+        .advise(Advice::edit(t!(next_listen_everywhere), service));
     (container.runs() && container.is_loopback_only(port))
         .then(|| finding.run(service.and_then(|service| cx.inspect(service))))
 }
@@ -233,7 +247,7 @@ pub(in crate::observe::why::rules) fn unserved(cx: &Context<'_>, host: &Host, po
     if service.spec.mode == Mode::Global {
         return Some(without_global_task(cx, service, host, finding));
     }
-    Some(finding.advise(t!(next_ingress_or_global)).run(command))
+    Some(finding.advise(Advice::edit(t!(next_ingress_or_global), [service])).run(command))
 }
 
 /// Adds the reason why a global service runs no task on a host.
@@ -262,7 +276,7 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
     }
     if let Some(service) = cx.services().find(|own| change::earlier(cx, own).any(|old| publishes(old, port))) {
         let finding = Finding::error(t!(cause_port_unpublished, service = service.name(), port));
-        return Some(finding.advise(t!(next_may_be_private)).run(cx.inspect(service)));
+        return Some(finding.advise(Advice::question(t!(next_may_be_private))).run(cx.inspect(service)));
     }
     if let Some(removal) = change::removal(cx, |old| publishes(old, port)) {
         return Some(removal);
@@ -271,7 +285,7 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
         let cause = t!(cause_published_elsewhere, service = service.name(), port, published = config.published);
         return Some(
             Finding::error(cause)
-                .advise(t!(next_use_port, ports = config.published))
+                .advise(Advice::outside(t!(next_use_port, ports = config.published)))
                 .run(cx.manager("docker service ls")),
         );
     }
@@ -286,8 +300,8 @@ fn unpublished(cx: &Context<'_>, port: u16) -> Option<Finding> {
         false => finding,
     };
     Some(match is_guess || may_be_private(cx, service) {
-        true => finding.advise(t!(next_may_be_private)).run(cx.inspect(service)),
-        false => finding.advise(t!(next_publish)).run(command),
+        true => finding.advise(Advice::question(t!(next_may_be_private))).run(cx.inspect(service)),
+        false => finding.advise(Advice::edit(t!(next_publish), [service])).run(command),
     })
 }
 
@@ -326,5 +340,5 @@ pub(in crate::observe::why::rules) fn host_mode(cx: &Context<'_>, service: &Serv
     if service.spec.mode == Mode::Global {
         return is_partial.then_some(finding);
     }
-    is_partial.then(|| finding.advise(t!(next_ingress_or_global)))
+    is_partial.then(|| finding.advise(Advice::edit(t!(next_ingress_or_global), [service])))
 }

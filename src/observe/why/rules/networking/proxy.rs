@@ -3,6 +3,7 @@
 use super::ports;
 use crate::i18n::{MessageId, id, t};
 use crate::observe::serving::Misdirection;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity, message_id, some_of};
 use crate::observe::why::rules::commands::command;
@@ -40,7 +41,11 @@ pub(in crate::observe::why::rules) fn api_client_on_worker(cx: &Context<'_>, ser
     let managers = cx.managers().filter_map(|manager| cx.node_of(manager));
     let removals = managers.map(|node| placement::flags_to_allow(service, node)).min_by_key(String::len);
     let removals = removals.unwrap_or_default();
-    let advice = if removals.is_empty() { t!(next_constrain_to_managers) } else { t!(next_allow_managers) };
+    let advice = if removals.is_empty() {
+        Advice::edit(t!(next_constrain_to_managers), [service])
+    } else {
+        Advice::edit(t!(next_allow_managers), [service])
+    };
     Some(finding.advise(advice).run(cx.update(service, &format!("--constraint-add node.role==manager{removals}"))))
 }
 
@@ -85,7 +90,8 @@ fn container_labels(cx: &Context<'_>, proxy: &Service, backend: &Service) -> Opt
     let reads_services =
         proxy.spec.task.api.container_spec.args.iter().any(|word| word.to_lowercase().contains("swarm"));
     let finding = Finding::warning(t!(cause_traefik_container_labels, service = backend.name()));
-    (is_misplaced && reads_services).then(|| finding.advise(t!(next_deploy_labels)).run(cx.inspect(backend)))
+    (is_misplaced && reads_services)
+        .then(|| finding.advise(Advice::edit(t!(next_deploy_labels), [backend])).run(cx.inspect(backend)))
 }
 
 fn shared<'a>(cx: &Context<'a>, proxy: &Service, backend: &Service) -> Vec<&'a Network> {
@@ -97,7 +103,9 @@ fn no_shared_network(cx: &Context<'_>, proxy: &Service, backend: &Service) -> Op
     let network = cx.networks_of(proxy).into_iter().find(|network| !network.is_node_local());
     let command = network.and_then(|network| cx.update(backend, &format!("--network-add {}", network.name())));
     let finding = Finding::warning(t!(cause_traefik_no_network, proxy = proxy.name(), service = backend.name()));
-    shared(cx, proxy, backend).is_empty().then(|| finding.advise(t!(next_share_network)).run(command))
+    shared(cx, proxy, backend)
+        .is_empty()
+        .then(|| finding.advise(Advice::edit(t!(next_share_network), [backend])).run(command))
 }
 
 fn is_port_label(key: &str) -> bool {
@@ -116,12 +124,16 @@ fn port_label(cx: &Context<'_>, _: &Service, backend: &Service) -> Option<Findin
     let set = |key: &str| cx.update(backend, &format!("--label-add {}", quote(&format!("{key}={}", open.first()?))));
     let Some((key, port)) = label else {
         let command = set(&format!("traefik.http.services.{service}.loadbalancer.server.port"));
-        return Some(Finding::warning(t!(cause_traefik_no_port, service)).advise(t!(next_port_label)).run(command));
+        return Some(
+            Finding::warning(t!(cause_traefik_no_port, service))
+                .advise(Advice::change(t!(next_port_label), []))
+                .run(command),
+        );
     };
     let is_known = !open.is_empty() && !cx.running(backend).first()?.1.has_unknown_ports();
     let is_wrong = is_known && port.parse().is_ok_and(|port: u16| !open.contains(&port));
     let finding = Finding::warning(t!(cause_traefik_wrong_port, service, port, ports = some_of(&open)));
-    is_wrong.then(|| finding.advise(t!(next_port_label)).run(set(key)))
+    is_wrong.then(|| finding.advise(Advice::change(t!(next_port_label), [])).run(set(key)))
 }
 
 fn ambiguous_network(cx: &Context<'_>, proxy: &Service, backend: &Service) -> Option<Finding> {
@@ -191,7 +203,7 @@ pub(in crate::observe::why::rules) fn misrouted(cx: &Context<'_>, trace: &Reques
         Some(service)
             if is_current && matches!(message_id(note), id::proxy_cached_at_start | id::proxy_cached_until) =>
         {
-            finding.advise(t!(next_replace_tasks)).run(cx.update(service, "--force"))
+            finding.advise(Advice::command(t!(next_replace_tasks))).run(cx.update(service, "--force"))
         }
         _ => finding.run(logs),
     };
@@ -200,7 +212,8 @@ pub(in crate::observe::why::rules) fn misrouted(cx: &Context<'_>, trace: &Reques
 
 /// A proxy answers, but its clients never reach the backend.
 pub(in crate::observe::why) fn misdirected(cx: &Context<'_>, name: &str, misdirection: &Misdirection) -> Finding {
-    let finding = Finding::error(misdirection.cause(name)).advise(misdirection.advice());
+    let finding =
+        Finding::error(misdirection.cause(name)).advise(Advice::edit(misdirection.advice(), cx.service(name)));
     let Some(service) = cx.service(name) else { return finding };
     if let Misdirection::ClosedRedirect(port) | Misdirection::Unpublished(port) = *misdirection
         && ports::published(service).iter().all(|config| config.ingress)

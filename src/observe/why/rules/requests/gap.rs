@@ -3,6 +3,7 @@
 use super::request::{diagnose, is_lost, is_target};
 use crate::engine::Time;
 use crate::i18n::{id, t};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::Finding;
 use crate::observe::why::rules::services::replicas;
@@ -40,6 +41,7 @@ pub(super) fn stop_first(cx: &Context<'_>, service: &Service, at: Time) -> Optio
         return None;
     }
     let kind = rollout.kind();
-    let finding = Finding::note(t!(cause_stop_first_gap, service = service.name(), kind)).advise(t!(next_start_first));
+    let finding = Finding::note(t!(cause_stop_first_gap, service = service.name(), kind))
+        .advise(Advice::command(t!(next_start_first)));
     Some(Finding { is_past: true, ..finding }.run(cx.update(service, &format!("--{kind}-order start-first"))))
 }

@@ -3,6 +3,7 @@
 use super::{overload, request};
 use crate::engine::Duration;
 use crate::i18n::{Text, t};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::Finding;
 use crate::observe::why::rules::cluster::link;
@@ -39,11 +40,15 @@ fn service_time(cx: &Context<'_>, service: &Service) -> Option<Finding> {
     }
     let finding = Finding::note(Text::join(causes, " "));
     if profile.per_request.is_none() {
-        return Some(finding.advise(t!(next_image_times)).run(cx.list_tasks(service)));
+        return Some(finding.advise(Advice::question(t!(next_image_times))).run(cx.list_tasks(service)));
     }
     if let Some(busy) = running.iter().find_map(|(host, container)| overload::busy_neighbours(cx, host, container)) {
         return Some(finding.after(busy.cause).instead(busy.advice, busy.command));
     }
-    let advice = if limit.is_some() { t!(next_overload_limit) } else { t!(next_cpu_use) };
+    let advice = if limit.is_some() {
+        Advice::edit(t!(next_overload_limit), [service])
+    } else {
+        Advice::question(t!(next_cpu_use))
+    };
     Some(finding.advise(advice).run(cx.docker_on(host, "docker stats --no-stream")))
 }

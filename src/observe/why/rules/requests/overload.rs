@@ -3,6 +3,7 @@
 use crate::i18n::t;
 use crate::observe::reach::readable;
 use crate::observe::serving::overload::excessive_wait;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, some_of};
 use crate::swarm::cpu::CORE;
@@ -57,16 +58,20 @@ fn exhausted_resource(cx: &Context<'_>, container: &Container) -> Option<Finding
     });
     let capacity = host.description.nano_cpus;
     let finding = if let Some(limit) = server.cgroup.limit.filter(|limit| is_exhausted(used, *limit)) {
-        Finding::error(t!(cause_overload_limit, name, limit = cores(limit))).advise(t!(next_overload_limit)).run(scale)
+        Finding::error(t!(cause_overload_limit, name, limit = cores(limit)))
+            .advise(Advice::edit(t!(next_overload_limit), service))
+            .run(scale)
     } else if !is_exhausted(cpu.meter.cores(now), capacity) {
         Finding::error(t!(cause_overload_workers, name, count = in_progress))
-            .advise(t!(next_overload_workers))
+            .advise(Advice::change(t!(next_overload_workers), []))
             .run(scale)
     } else if let Some(finding) = busy_neighbours(cx, host, container) {
         finding
     } else {
         let cause = t!(cause_overload_host, name, node = host.name, capacity = cores(capacity));
-        Finding::error(cause).advise(t!(next_overload_host)).run(cx.docker_on(host, "docker stats --no-stream"))
+        Finding::error(cause)
+            .advise(Advice::change(t!(next_overload_host), []))
+            .run(cx.docker_on(host, "docker stats --no-stream"))
     };
     Some(finding.fact(t!(evidence_overload, name, used = cores(used), in_progress, backlog, waited = readable(waited))))
 }
@@ -91,5 +96,12 @@ pub(super) fn busy_neighbours(cx: &Context<'_>, host: &Host, victim: &Container)
     let (used, capacity) = (others.iter().map(|(_, used)| used).sum(), host.description.nano_cpus);
     let (name, other, node) = (name(victim), some_of(others.iter().map(|(other, _)| name(other))), &host.name);
     let cause = t!(cause_overload_neighbour, name, other, node, used = cores(used), capacity = cores(capacity));
-    (used >= capacity / 3).then(|| Finding::error(cause).advise(t!(next_overload_neighbour)).run(command))
+    (used >= capacity / 3).then(|| {
+        Finding::error(cause)
+            .advise(Advice::edit(
+                t!(next_overload_neighbour),
+                [busiest, victim].into_iter().filter_map(|own| cx.owner(own)),
+            ))
+            .run(command)
+    })
 }

@@ -3,6 +3,7 @@
 
 use super::request::{last_hop, lost_during_update};
 use crate::i18n::{MessageId, Text, id, t};
+use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{CHAIN_MESSAGES, Finding, Severity, message_id};
 use crate::observe::why::rules::advice::change;
@@ -93,7 +94,11 @@ fn own_loopback(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
         return if own.proxy().is_some() { Some(finding) } else { ports::closed(cx, own, port) };
     };
     let finding = Finding::error(t!(cause_own_loopback, port, service = peer.name()));
-    Some(finding.advise(t!(next_use_name, name = peer.name())).run(cx.manager("docker service ls")))
+    Some(
+        finding
+            .advise(Advice::edit(t!(next_use_name, name = peer.name()), cx.owner(own)))
+            .run(cx.manager("docker service ls")),
+    )
 }
 
 fn dropped(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
@@ -145,7 +150,7 @@ pub(super) fn early_traffic(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<F
     let (container, port) = (server(cx, attempt)?, refused_port(attempt)?);
     let service = cx.owner(container).filter(|_| container.health.is_none() && container.listens(u32::from(port)))?;
     let finding = Finding::note(t!(cause_traffic_before_ready, service = service.name(), port));
-    Some(finding.advise(t!(next_add_health_check)).run(cx.inspect(service)))
+    Some(finding.advise(Advice::edit(t!(next_add_health_check), [service])).run(cx.inspect(service)))
 }
 
 /// The packet went to a task that was stopping or had exited.
@@ -157,14 +162,21 @@ fn backend_gone(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
 }
 
 fn ipv6(_: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
-    attempt
-        .hop(id::why_hop_ipv6)
-        .map(|_| Finding::error(t!(cause_ipv6_localhost)).advise(t!(next_use_ipv4)).run("look net".to_owned()))
+    attempt.hop(id::why_hop_ipv6).map(|_| {
+        Finding::error(t!(cause_ipv6_localhost)).advise(Advice::outside(t!(next_use_ipv4))).run("look net".to_owned())
+    })
 }
 
-fn idle_timeout(_: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
+fn idle_timeout(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     let timeout = attempt.hop(id::why_hop_idle_timeout)?.argument("timeout")?;
-    Some(Finding::error(t!(cause_idle_timeout, timeout)).advise(t!(next_keepalive)).run("look net".to_owned()))
+    let server =
+        cx.services().find(|service| service.endpoint.vips.iter().any(|vip| vip.address == Some(attempt.to.0)));
+    let removal = server.map(|service| Effect::Stops(service.name().clone()));
+    Some(
+        Finding::error(t!(cause_idle_timeout, timeout))
+            .advise(Advice::change(t!(next_keepalive), removal))
+            .run("look net".to_owned()),
+    )
 }
 
 fn oversized(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
@@ -204,7 +216,7 @@ fn stale_address(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     });
     if !is_attached {
         let finding = Finding::error(t!(cause_overlay_address, address, network = overlay.name()));
-        return Some(finding.advise(t!(next_use_published_port)).run(cx.manager("docker service ls")));
+        return Some(finding.advise(Advice::outside(t!(next_use_published_port))).run(cx.manager("docker service ls")));
     }
     let (host, _) = sender?;
     if let Some(service) = cx.services().find(|service| holds(&service.endpoint.vips)) {
@@ -223,7 +235,7 @@ fn stale_address(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     change::removal(cx, |old| holds(&old.endpoint.vips)).or_else(|| {
         attempt.hop(id::why_hop_unknown_peer)?;
         let finding = Finding::error(t!(cause_stale_address, address, network = overlay.name()));
-        Some(finding.advise(t!(next_resolve_again)).run("look net".to_owned()))
+        Some(finding.advise(Advice::outside(t!(next_resolve_again))).run("look net".to_owned()))
     })
 }
 

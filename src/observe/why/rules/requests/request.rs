@@ -5,6 +5,7 @@ use super::{clients, gap, overload, timeout};
 use crate::engine::Duration;
 use crate::i18n::{MessageId, Text, id, t};
 use crate::observe::reach::{outcome_text, place_text};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, Severity, message_id};
 use crate::observe::why::rules::advice::change;
@@ -298,7 +299,7 @@ fn not_http(cx: &Context<'_>, trace: &RequestTrace) -> Option<Finding> {
         return None;
     }
     let cause = t!(cause_not_http, service = service.name(), port = config.published, target = config.target);
-    Some(Finding::error(cause).advise(t!(next_web_server)).run(cx.inspect(service)))
+    Some(Finding::error(cause).advise(Advice::edit(t!(next_web_server), [service])).run(cx.inspect(service)))
 }
 
 pub(super) fn last_hop(step: &Step, outcome: Text) -> Text {
@@ -336,7 +337,8 @@ fn answered(cx: &Context<'_>, trace: &RequestTrace) -> Finding {
     if has_failed(trace) && Criterion::ServiceWorks.accepts(page) {
         let finding = match trace.criterion {
             Criterion::Status(expected) => Finding::error(t!(cause_unexpected_status, server, status, expected)),
-            _ => Finding::error(t!(cause_error_status, server, status)).advise(t!(next_other_path, status)),
+            _ => Finding::error(t!(cause_error_status, server, status))
+                .advise(Advice::question(t!(next_other_path, status))),
         };
         // The request may be the mistake, so the swarm is not at fault.
         let is_current = !command::changed_since(cx, trace.begun);
@@ -366,7 +368,7 @@ fn source_replaced(cx: &Context<'_>, trace: &RequestTrace, service: &Service) ->
     let Some(Outcome::Answered(page)) = &trace.outcome else { return None };
     attempt(cx, trace)?.hop(id::why_hop_published).filter(|_| service.needs_ingress())?;
     let finding = Finding::note(t!(cause_source_masked, service = service.name(), address = page.seen));
-    Some(finding.advise(t!(next_host_mode)).run("look net".to_owned()))
+    Some(finding.advise(Advice::edit(t!(next_host_mode), [service])).run("look net".to_owned()))
 }
 
 /// The last request to a service came through the routing mesh, which hid the client's address.
@@ -391,12 +393,12 @@ pub(in crate::observe::why::rules) fn lost_during_update(cx: &Context<'_>, servi
 fn outside_name(cx: &Context<'_>, trace: &RequestTrace, name: &str) -> Option<Finding> {
     if is_public_name(name) {
         let finding = Finding::note(t!(cause_no_internet, name));
-        return Some(finding.advise(t!(next_put_download)).run("help put".to_owned()));
+        return Some(finding.advise(Advice::outside(t!(next_put_download))).run("help put".to_owned()));
     }
     let service = cx.services().find(|service| names::has_name(cx, service, name))?;
     let cause = match trace.from {
         RequestSource::Container(_) => return None,
         _ => t!(cause_name_outside, name),
     };
-    Some(Finding::error(cause).advise(t!(next_use_published_port)).run(cx.inspect(service)))
+    Some(Finding::error(cause).advise(Advice::outside(t!(next_use_published_port))).run(cx.inspect(service)))
 }

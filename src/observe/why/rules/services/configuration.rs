@@ -3,6 +3,7 @@
 use super::{replicas, stack, storage, update};
 use crate::engine::Duration;
 use crate::i18n::t;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::Finding;
 use crate::observe::why::rules::networking::{names, ports, proxy};
@@ -102,12 +103,17 @@ fn kill_after_grace(cx: &Context<'_>, service: &Service, task: &Task) -> Option<
     let grace = task.spec.stop_grace_period;
     if let Some(needed) = container.behaviour.stop.filter(|needed| *needed >= grace) {
         let finding = Finding::note(t!(cause_stop_too_slow, service = service.name(), needed, grace));
-        return Some(finding.advise(t!(next_longer_grace)).run(cx.inspect(service)));
+        return Some(finding.advise(Advice::edit(t!(next_longer_grace), [service])).run(cx.inspect(service)));
     }
     let program = container.program.words.iter().find(|word| !word.ends_with("entrypoint.sh"));
     let shell = program
         .is_some_and(|word| word.ends_with(".sh") || matches!(word.rsplit('/').next(), Some("sh" | "ash" | "bash")));
     let cause = t!(cause_killed_at_stop, service = service.name(), grace, shell);
     let guess = container.has_assumed_stop().then(|| t!(evidence_handler_assumed));
-    Some(Finding::note(cause).fact(guess).advise(t!(next_handle_signal)).run(cx.list_tasks(service)))
+    Some(
+        Finding::note(cause)
+            .fact(guess)
+            .advise(Advice::edit(t!(next_handle_signal), [service]))
+            .run(cx.list_tasks(service)),
+    )
 }

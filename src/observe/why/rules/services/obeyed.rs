@@ -4,6 +4,7 @@ use super::replicas::Replicas;
 use super::{configuration, service, update};
 use crate::i18n::{Text, t};
 use crate::observe::release::{Progress, Rollout};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, some_of};
 use crate::observe::why::chain::services::rollout::is_outdated;
@@ -24,7 +25,7 @@ const MAX_EDITS: usize = 3;
 
 fn setting(cx: &Context<'_>, service: &Service, cause: Text) -> Finding {
     let finding = Finding::note(cause).setting(cx.inspect(service));
-    if cx.faults().is_empty() { finding.advise(t!(next_obeyed_spec)) } else { finding }
+    if cx.faults().is_empty() { finding.advise(Advice::question(t!(next_obeyed_spec))) } else { finding }
 }
 
 /// For a field of the task template that `docker service inspect --pretty` leaves out.

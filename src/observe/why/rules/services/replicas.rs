@@ -4,6 +4,7 @@ use super::obeyed;
 use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::observe::release::Rollout;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Level, Severity, some_of};
 use crate::observe::why::chain::services::rollout::is_outdated;
@@ -151,7 +152,7 @@ pub(in crate::observe::why) fn stray_container(cx: &Context<'_>, service: &Servi
     let finding = Finding::warning(t!(cause_stray_container, service = service.name(), node = host.name));
     Some(
         finding
-            .advise(t!(next_stop_stray))
+            .advise(Advice::change(t!(next_stop_stray), []))
             .run(cx.docker_on(host, &format!("docker stop {}", &container.id.text()[..12]))),
     )
 }
@@ -196,7 +197,7 @@ pub(in crate::observe::why) fn drained_at_once(
     });
     let is_in_gap = at.is_none_or(|at| drained <= at && replaced.is_none_or(|record| at <= record.at));
     let finding = Finding::note(t!(cause_drain_stops_first, service = service.name(), node, count, replicas));
-    let finding = finding.advise(t!(next_move_before_drain)).run(cx.list_tasks(service));
+    let finding = finding.advise(Advice::edit(t!(next_move_before_drain), [service])).run(cx.list_tasks(service));
     let finding = match replaced {
         // An error, such as a constraint that only this node satisfies, ranks first.
         None if count >= replicas => finding.rated(Severity::Warning).harms(Level::Degraded),

@@ -4,6 +4,7 @@ use super::{configuration, stack, update};
 use crate::i18n::t;
 use crate::observe::WorldView;
 use crate::observe::faults::FaultId;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Level, Severity, message_id};
 use crate::observe::why::chain::services::rollout;
@@ -233,11 +234,13 @@ fn abandoned(cx: &Context<'_>, service: &Service, task: &Task) -> Option<Finding
     }
     let name = docker_name_of(task);
     if failure::has_finished(cx, task) {
-        let finding = Finding::note(t!(cause_finished_not_restarted, task = name, reason)).advise(t!(next_run_again));
+        let finding = Finding::note(t!(cause_finished_not_restarted, task = name, reason))
+            .advise(Advice::command(t!(next_run_again)));
         return Some(finding.run(cx.update(service, "--force")).setting(cx.list_tasks(service)));
     }
     let lead = t!(cause_not_restarted, task = name, reason);
-    let restart = |finding: Finding| finding.advise(t!(next_run_again)).run(cx.update(service, "--force"));
+    let restart =
+        |finding: Finding| finding.advise(Advice::command(t!(next_run_again))).run(cx.update(service, "--force"));
     Some(match failure::diagnose(cx, service, task) {
         Some(finding) if finding.severity == Severity::Error => finding.after(lead).fact(t!(evidence_needs_update)),
         Some(finding) if exit::is_start_order(&finding) => restart(finding.after(lead).rated(Severity::Error)),
@@ -257,7 +260,7 @@ fn waiting(cx: &Context<'_>, service: &Service, task: &Task) -> Option<Finding> 
     {
         let cause = t!(cause_awaiting_health, task = name, interval = health.check().interval);
         let finding = exit::with_probe(Finding::warning(cause).harms(Level::Changing), container);
-        return Some(finding.advise(t!(next_wait)).run(format!("wait {}", health.check().interval)));
+        return Some(finding.advise(Advice::question(t!(next_wait))).run(format!("wait {}", health.check().interval)));
     }
     let lead = t!(cause_task_not_running_yet, task = name);
     let registry = cx.faults().iter().find(|fault| fault.id == FaultId::Registry);

@@ -4,6 +4,7 @@ use super::update::is_same_spec;
 use crate::docker::compose::syntax::Tree;
 use crate::engine::Time;
 use crate::i18n::t;
+use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::context::{Settings, StackSettings};
 use crate::observe::why::base::finding::{Finding, between, some_of};
@@ -100,9 +101,20 @@ impl<'a> Deploy<'a> {
         of(service).is_some_and(|stack| self.command.mentions(stack)) && is_readable && self.section(service).is_empty()
     }
 
+    fn omitted(&self) -> Vec<Arc<str>> {
+        self.cx.services().filter(|service| self.omits(service)).map(|service| service.name().clone()).collect()
+    }
+
+    /// The deployed services whose settings have a variable.
+    fn users_of(&self, variable: &str) -> Vec<&'a Service> {
+        let own = self.cx.services().filter(|service| of(service).is_some_and(|stack| self.command.mentions(stack)));
+        own.filter(|service| self.section(service).iter().any(|(_, value)| value.contains(variable))).collect()
+    }
+
     /// Advises removing a service that the files no longer have.
     pub(in crate::observe::why::rules) fn prune(&self, service: &Service) -> Finding {
-        let finding = Finding::note(t!(cause_not_pruned, service = service.name())).advise(t!(next_prune));
+        let finding = Finding::note(t!(cause_not_pruned, service = service.name()))
+            .advise(Advice::change(t!(next_prune), [Effect::Prunes(self.omitted())]));
         finding.run(self.again("", " --prune"))
     }
 
@@ -130,13 +142,13 @@ impl<'a> Deploy<'a> {
         };
         let finding = match defines(".env") {
             true => Finding::warning(t!(cause_dotenv_not_read, variable))
-                .advise(t!(next_export_dotenv))
+                .advise(Advice::edit(t!(next_export_dotenv), self.users_of(variable)))
                 .run(self.again("set -a && . ./.env && ", "")),
-            false if self.used_sudo() => {
-                Finding::warning(t!(cause_sudo_drops_variable, variable)).advise(t!(next_sudo_keep)).run(self.show())
-            }
+            false if self.used_sudo() => Finding::warning(t!(cause_sudo_drops_variable, variable))
+                .advise(Advice::edit(t!(next_sudo_keep), self.users_of(variable)))
+                .run(self.show()),
             false => Finding::warning(t!(cause_variable_not_exported, variable))
-                .advise(t!(next_export, variable))
+                .advise(Advice::edit(t!(next_export, variable), self.users_of(variable)))
                 .run(self.show()),
         };
         Some(finding.quote(t!(evidence_stack_file), [line]))
@@ -211,7 +223,7 @@ pub(super) fn ignored_options(cx: &Context<'_>, service: &Service) -> Option<Fin
     {
         return Some(
             Finding::note(t!(cause_ignored_address, service = name, port))
-                .advise(t!(next_do_not_publish))
+                .advise(Advice::edit(t!(next_do_not_publish), [service]))
                 .run(cx.inspect(service)),
         );
     }
@@ -295,5 +307,9 @@ pub(super) fn overridden(cx: &Context<'_>, service: &Service) -> Option<Finding>
         }
         _ => return None,
     };
-    Some(Finding::note(cause).advise(t!(next_change_stack_file)).run(deploy.show().or_else(|| cx.inspect(service))))
+    Some(
+        Finding::note(cause)
+            .advise(Advice::edit(t!(next_change_stack_file), [service]))
+            .run(deploy.show().or_else(|| cx.inspect(service))),
+    )
 }

@@ -5,10 +5,11 @@ use crate::engine::Duration;
 use crate::i18n::{Text, id, t};
 use crate::net::HostId;
 use crate::observe::storage::{DataMount, Scope, is_shared};
+use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Level, Severity, shortened, some_of};
 use crate::observe::why::rules::advice::{change, data};
-use crate::observe::why::rules::cluster::node;
+use crate::observe::why::rules::cluster::{membership, node};
 use crate::observe::why::rules::tasks::failure::{self, Failure};
 use crate::observe::why::rules::tasks::placement;
 use crate::shell::quote;
@@ -68,7 +69,8 @@ pub(in crate::observe::why) fn diagnose_file(cx: &Context<'_>, name: &str) -> Op
     let users = cx.services().filter(|service| service.spec.task.uses.files.contains(&file.key));
     let users: Vec<&Service> = users.collect();
     let (kind, services) = (file.kind.noun(), some_of(users.iter().map(|service| service.name())));
-    let status = Finding::status(t!(cause_file_status, kind, name, services)).advise(t!(next_rotate));
+    let status = Finding::status(t!(cause_file_status, kind, name, services))
+        .advise(Advice::edit(t!(next_rotate), users.iter().copied()));
     let status = status.fact(file.spec.data.ends_with(b"\n").then(|| t!(evidence_trailing_newline)));
     let found = users.iter().filter_map(|service| secret_variable(cx, service));
     Some(found.chain([status.run(cx.manager(&format!("docker {kind} inspect {name}")))]).collect())
@@ -107,20 +109,20 @@ pub(in crate::observe::why) fn lost_data(cx: &Context<'_>, service: &Service) ->
         {
             return Some(Finding { is_data_loss: true, ..finding });
         }
-        Finding::warning(t!(cause_data_elsewhere, service = name, node, source, origin = origin.name)).advise(t!(
-            next_return_to_data,
-            source,
-            origin = origin.name
-        ))
+        Finding::warning(t!(cause_data_elsewhere, service = name, node, source, origin = origin.name))
+            .advise(Advice::edit(t!(next_return_to_data, source, origin = origin.name), [service]))
     } else if let Some(obstacle) = Store::of_container(container).and_then(|store| store.obstacle) {
         let (reason, fix) = obstacle.explain();
-        Finding::warning(t!(cause_data_lost_because, service = name, node, reason)).advise(t!(next_keep_data_by, fix))
+        Finding::warning(t!(cause_data_lost_because, service = name, node, reason))
+            .advise(Advice::edit(t!(next_keep_data_by, fix), [service]))
     } else {
         let cause = t!(cause_data_lost, service = name, node, origin = cx.name(expected.host));
         match &latest.database.source {
             // The user has seen the loss, and has prevented the next one.
             Some(_) if *losses > 1 => return Some(Finding::note(cause).run(cx.list_tasks(service))),
-            Some(_) => Finding::warning(cause).advise(t!(next_restore_backup)),
+            Some(_) => {
+                Finding::warning(cause).advise(Advice::change(t!(next_restore_backup), [Effect::Stops(name.clone())]))
+            }
             None => with_way_to_keep(Finding::warning(cause), service, container),
         }
     };
@@ -145,7 +147,7 @@ pub(in crate::observe::why) fn opens_other_database(cx: &Context<'_>, service: &
             Some(_) if latest.host == host.id && latest.database.path == open.path => return None,
             Some(source) => {
                 Finding::warning(t!(cause_data_elsewhere, service = service.name(), node = host.name, source, origin))
-                    .advise(t!(next_return_to_data, source, origin))
+                    .advise(Advice::edit(t!(next_return_to_data, source, origin), [service]))
             }
             None => {
                 let cause = t!(cause_data_lost, service = service.name(), node = host.name, origin);
@@ -158,10 +160,12 @@ pub(in crate::observe::why) fn opens_other_database(cx: &Context<'_>, service: &
 
 /// Says where to mount a volume, and names one that was probably meant for the data.
 fn with_way_to_keep(finding: Finding, service: &Service, container: &Container) -> Finding {
-    let Some(folder) = mount_point(container) else { return finding.advise(t!(next_keep_data)) };
+    let Some(folder) = mount_point(container) else {
+        return finding.advise(Advice::edit(t!(next_keep_data), [service]));
+    };
     let named = named_volumes(service).find(|named| !named.read_only && named.target != folder);
     let elsewhere = named.map(|it| t!(evidence_volume_elsewhere, volume = it.source, path = it.target, folder));
-    finding.fact(elsewhere).advise(t!(next_keep_data_at, path = folder))
+    finding.fact(elsewhere).advise(Advice::edit(t!(next_keep_data_at, path = folder), [service]))
 }
 
 /// Says where lost data can still be copied from. An anonymous volume lasts as long as its task's container.
@@ -193,7 +197,7 @@ pub(in crate::observe::why) fn unmounted_folder(cx: &Context<'_>, service: &Serv
         None => Finding::note(t!(cause_folder_unknown, service = service.name())),
         Some(folder) if container.mount_at(&folder.path).is_some() => return None,
         Some(folder) => Finding::warning(t!(cause_folder_unmounted, service = service.name(), path = folder.path))
-            .advise(t!(next_named_volume, path = folder.path)),
+            .advise(Advice::edit(t!(next_named_volume, path = folder.path), [service])),
     };
     Some(finding.run(cx.inspect(service)))
 }
@@ -232,7 +236,7 @@ fn copies(cx: &Context<'_>, service: &Service, mount: &DataMount, users: &BTreeM
     } else if mount.is_volume() {
         let nodes = some_of(users.values().map(|host| &host.name));
         Finding::warning(t!(cause_volume_per_node, service = service.name(), volume, nodes))
-            .advise(t!(next_shared_storage))
+            .advise(Advice::edit(t!(next_shared_storage), [service]))
             .run(inspect_volume(cx, first, volume))
     } else {
         let other = users
@@ -241,7 +245,7 @@ fn copies(cx: &Context<'_>, service: &Service, mount: &DataMount, users: &BTreeM
             .find(|copy| copy.database != mount.copy_on(first).database)?;
         let cause =
             t!(cause_bind_differs, service = service.name(), path = volume, node = first.name, other = other.host.name);
-        Finding::warning(cause).advise(t!(next_one_server)).run(cx.list_tasks(service))
+        Finding::warning(cause).advise(Advice::edit(t!(next_one_server), [service])).run(cx.list_tasks(service))
     };
     let holders = data::hosts(cx).filter(|host| host.engine.paths.has_folder(&mount.path));
     Some(finding.fact(t!(evidence_exists_on, name = volume, nodes = some_of(holders.map(|host| &host.name)))))
@@ -266,7 +270,7 @@ fn left_behind(cx: &Context<'_>, service: &Service, mount: &DataMount, host: &Ho
         true => t!(cause_volume_left_behind, service = service.name(), volume = mount.source, node = host.name, origin),
         false => t!(cause_folder_left_behind, service = service.name(), path = mount.source, node = host.name, origin),
     };
-    let mut finding = Finding::warning(cause).advise(t!(next_pin_to_data));
+    let mut finding = Finding::warning(cause).advise(Advice::edit(t!(next_pin_to_data), [service]));
     let mut flags = data::pin_flag(cx, home.host);
     if let Some((old, new)) = home.database.zip(current.database)
         && old.version != new.version
@@ -284,7 +288,7 @@ fn left_behind(cx: &Context<'_>, service: &Service, mount: &DataMount, host: &Ho
         return Some(finding.run(cx.update(service, &flags)));
     }
     if node::unavailable(cx, home.host).is_some() {
-        finding = finding.advise(t!(next_return_then_pin, node = origin));
+        finding = finding.advise(Advice::edit(t!(next_return_then_pin, node = origin), [service]));
     }
     if home.database.is_some()
         && cx.running(service).len() == 1
@@ -296,12 +300,13 @@ fn left_behind(cx: &Context<'_>, service: &Service, mount: &DataMount, host: &Ho
     Some(finding.run(inspect.unwrap_or_else(|| format!("why {origin}"))))
 }
 
-/// The line that updates a service with `flags`, after booting or activating a host, and lets it run there.
+/// The line that updates a service with `flags`, after booting, activating or joining a host, and lets it run there.
 fn return_to(cx: &Context<'_>, service: &Service, host: &Host, mut flags: String) -> Option<String> {
-    let node = cx.node_of(host)?;
-    if !cx.swarm.contains(host.id) {
-        return None;
+    if let Some((join, node)) = membership::readmission(cx, host) {
+        flags += &placement::flags_to_allow(service, &node);
+        return Some(format!("{join}; {}", cx.update(service, &flags)?));
     }
+    let node = cx.node_of(host).filter(|_| cx.swarm.contains(host.id))?;
     let mut commands = Vec::new();
     if node::out_of_contact(cx, host).is_some() {
         commands.push(node::powered_off(cx, host)?.command?);
@@ -341,7 +346,8 @@ pub(in crate::observe::why) fn second_server(cx: &Context<'_>, service: &Service
         node = host.name,
         folder = container.runtime.data.as_ref()?.folder
     );
-    let finding = data_not_open(cx, container).unwrap_or_else(|| Finding::warning(cause).advise(t!(next_one_server)));
+    let finding = data_not_open(cx, container)
+        .unwrap_or_else(|| Finding::warning(cause).advise(Advice::edit(t!(next_one_server), [service])));
     Some(finding.run(cx.list_tasks(service)))
 }
 
@@ -364,7 +370,7 @@ pub(super) fn ignored_database(cx: &Context<'_>, service: &Service) -> Option<Fi
         return Some(Finding::note(cause).run(cx.inspect(service)));
     }
     let finding = Finding::warning(t!(cause_database_ignored, service = service.name(), folder, source = mount.source));
-    Some(finding.advise(t!(next_restore_data_folder)).run(cx.inspect(service)))
+    Some(finding.advise(Advice::edit(t!(next_restore_data_folder), [service])).run(cx.inspect(service)))
 }
 
 /// A start-first update or rollback has made the old and the new server of a database clash over their lock.
@@ -380,7 +386,11 @@ pub(super) fn overlapping_update(cx: &Context<'_>, service: &Service) -> Option<
     refusals.find(|refusal| matches!(refusal, Refusal::Locked | Refusal::LockLost))?;
     let kind = rollout.kind();
     let finding = Finding::error(t!(cause_update_overlaps, service = service.name(), kind)).harms(Level::AtRisk);
-    Some(finding.advise(t!(next_one_server)).run(cx.update(service, &format!("--{kind}-order stop-first"))))
+    Some(
+        finding
+            .advise(Advice::edit(t!(next_one_server), [service]))
+            .run(cx.update(service, &format!("--{kind}-order stop-first"))),
+    )
 }
 
 /// A server is creating its database.
@@ -393,7 +403,9 @@ pub(super) fn first_start(cx: &Context<'_>, service: &Service) -> Option<Finding
 pub(in crate::observe::why::rules) fn data_not_open(cx: &Context<'_>, container: &Container) -> Option<Finding> {
     let name = cx.owner(container).map_or(&container.name, Service::name);
     match container.runtime.data.as_ref()?.phase {
-        DataPhase::Waiting(_) => Some(Finding::error(t!(cause_awaits_lock, name)).advise(t!(next_one_server))),
+        DataPhase::Waiting(_) => Some(
+            Finding::error(t!(cause_awaits_lock, name)).advise(Advice::edit(t!(next_one_server), cx.owner(container))),
+        ),
         DataPhase::Initialising => {
             Some(Finding::error(t!(cause_initialising, name)).harms(Level::Changing).run("wait 10s".to_owned()))
         }
@@ -419,8 +431,9 @@ fn options_differ(cx: &Context<'_>, service: &Service, mount: &Mount) -> Option<
         wanted.keys().filter_map(|key| Some(format!("{key}={}", host.engine.volumes.local_option(volume, key)?)));
     let wanted = some_of(wanted.iter().map(|(key, value)| format!("{key}={value}")));
     let options = t!(evidence_volume_options, actual = some_of(actual), wanted);
+    let effects = [Effect::Edits(service.name().clone()), Effect::DeletesVolume(volume.clone())];
     let finding = Finding::warning(t!(cause_volume_keeps_options, volume, node = host.name)).fact(options);
-    Some(finding.advise(t!(next_recreate_volume)).run(inspect_volume(cx, host, volume)))
+    Some(finding.advise(Advice::change(t!(next_recreate_volume), effects)).run(inspect_volume(cx, host, volume)))
 }
 
 /// A volume's device or file server could not be mounted.
@@ -434,7 +447,7 @@ pub(in crate::observe::why::rules) fn mount_failed(cx: &Context<'_>, failure: &F
         Some(server) => t!(cause_nfs_mount, name, node, server, reason),
         None => t!(cause_device_mount, name, node, device, reason),
     };
-    Some(Finding::error(cause).advise(t!(next_check_device)))
+    Some(Finding::error(cause).advise(Advice::edit(t!(next_check_device), failure.service)))
 }
 
 /// A rollback has restored a spec whose secret or config has been removed.
@@ -460,7 +473,7 @@ pub(super) fn anonymous_volume(cx: &Context<'_>, service: &Service) -> Option<Fi
     let named = named_volumes(service).find(|named| !named.read_only);
     let finding = Finding::note(t!(cause_anonymous_volume, service = service.name(), path = mount.target))
         .fact(named.map(|named| t!(evidence_mounted_at, volume = named.source, path = named.target)))
-        .advise(t!(next_named_volume, path = mount.target))
+        .advise(Advice::edit(t!(next_named_volume, path = mount.target), [service]))
         .run(cx.inspect(service));
     let has_mount =
         named.is_some() || (container.has_data_mount() && mounts(service).iter().any(|it| it.kind == "bind"));
@@ -498,7 +511,11 @@ pub(super) fn separate_binds(cx: &Context<'_>, service: &Service) -> Option<Find
         };
         let other = cx.hosts().find(|other| other.engine.paths.has(path) && contents(other) != contents(host))?;
         let cause = t!(cause_bind_differs, service = service.name(), path, node = host.name, other = other.name);
-        Some(Finding::note(cause).advise(t!(next_copy_or_pin)).run(cx.on(host, &format!("ls -l {}", quote(path)))))
+        Some(
+            Finding::note(cause)
+                .advise(Advice::edit(t!(next_copy_or_pin), [service]))
+                .run(cx.on(host, &format!("ls -l {}", quote(path)))),
+        )
     })
 }
 
@@ -509,8 +526,11 @@ pub(super) fn secret_variable(cx: &Context<'_>, service: &Service) -> Option<Fin
         let (variable, path) = entry.split_once('=').filter(|(_, path)| path.starts_with("/run/secrets/"))?;
         let cause = t!(cause_path_as_value, variable, service = service.name());
         let is_value = container.contents.requires.iter().any(|required| required == variable);
-        let as_value =
-            is_value.then(|| Finding::warning(cause).advise(t!(next_file_variable, variable)).run(cx.inspect(service)));
+        let as_value = is_value.then(|| {
+            Finding::warning(cause)
+                .advise(Advice::edit(t!(next_file_variable, variable), [service]))
+                .run(cx.inspect(service))
+        });
         as_value.or_else(|| secret_not_mounted(cx, service.name(), container, path))
     })
 }
@@ -530,5 +550,5 @@ pub(in crate::observe::why::rules) fn secret_not_mounted(
     }
     let finding = Finding::warning(t!(cause_secret_not_mounted, name, path))
         .fact(t!(evidence_mounted_files, files = some_of(files)));
-    Some(finding.advise(t!(next_grant_secret)).run(cx.manager("docker secret ls")))
+    Some(finding.advise(Advice::edit(t!(next_grant_secret), cx.owner(container))).run(cx.manager("docker secret ls")))
 }

@@ -1,7 +1,8 @@
 //! Rules about updates and rollbacks, and about what they leave undone.
 
-use crate::i18n::{Text, id, t};
+use crate::i18n::{id, t};
 use crate::observe::release::{Progress, Release, ReleaseState, Stall};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Level, Severity, message_id};
 use crate::observe::why::chain::services::rollout;
@@ -178,10 +179,13 @@ fn reason(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<F
 }
 
 /// The advice and the command that finish a stalled or paused release. `None` if its own tasks have crashed.
-pub(in crate::observe::why) fn resumption(cx: &Context<'_>, service: &Service) -> Option<(Text, String)> {
+pub(in crate::observe::why) fn resumption(cx: &Context<'_>, service: &Service) -> Option<(Advice, String)> {
     let release = cx.release(service)?;
     if finished_task(cx, release).is_some() {
-        return Some((t!(next_continue_after_exit), cx.update(service, "--update-failure-action continue")?));
+        return Some((
+            Advice::command(t!(next_continue_after_exit)),
+            cx.update(service, "--update-failure-action continue")?,
+        ));
     }
     if !cx.is_stalled(service) && !cx.is_paused(service) {
         return None;
@@ -189,7 +193,7 @@ pub(in crate::observe::why) fn resumption(cx: &Context<'_>, service: &Service) -
     if release.failed_task(cx.world).is_some_and(|task| failure::has_exited(cx, task)) {
         return None;
     }
-    Some((t!(next_resume_stalled), cx.update(service, "--force")?))
+    Some((Advice::command(t!(next_resume_stalled)), cx.update(service, "--force")?))
 }
 
 /// The task that has paused a release by succeeding, if it is not meant to run again.
@@ -209,12 +213,13 @@ fn stalled(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<
         finding = finding.fact(release.error(cx.world).map(|text| t!(answer_sentence, text)));
     }
     Some(match resumption(cx, service) {
-        Some((_, command)) if caution::empties(cx, &command, service) => {
-            finding.instead(t!(next_resume_loses_data, service = service.name()), cx.list_tasks(service))
-        }
+        Some((_, command)) if caution::empties(cx, &command, service) => finding.instead(
+            Advice::edit(t!(next_resume_loses_data, service = service.name()), [service]),
+            cx.list_tasks(service),
+        ),
         Some((advice, command)) => finding.instead(advice, command),
         None => match way_back(cx, service) {
-            Some(command) => finding.instead(t!(next_rollback), command),
+            Some(command) => finding.instead(Advice::command(t!(next_rollback)), command),
             None => finding.run(cx.list_tasks(service)),
         },
     })
@@ -236,8 +241,8 @@ fn paused(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Finding 
         }
     };
     match way_back(cx, service) {
-        Some(command) => finding.instead(t!(next_rollback), command),
-        None => finding.instead(t!(next_resume_update), cx.update(service, "--force")),
+        Some(command) => finding.instead(Advice::command(t!(next_rollback)), command),
+        None => finding.instead(Advice::command(t!(next_resume_update)), cx.update(service, "--force")),
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::{exit, failure};
 use crate::i18n::t;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, between, some_of};
 use crate::observe::why::rules::networking::names;
@@ -22,7 +23,7 @@ pub(in crate::observe::why::rules) fn diagnose(cx: &Context<'_>, service: &Servi
     // A program that exits when a lookup fails would do so without a health check too.
     let waits = container.runs() || failure::is_unhealthy(container);
     let command = if waits { cx.update(service, "--no-healthcheck") } else { cx.inspect(service) };
-    Some(exit::with_probe(finding, container).advise(t!(next_break_deadlock)).run(command))
+    Some(exit::with_probe(finding, container).advise(Advice::edit(t!(next_break_deadlock), [service])).run(command))
 }
 
 /// The shortest cycle of two or more services that starts at this one.

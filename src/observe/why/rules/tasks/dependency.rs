@@ -4,6 +4,7 @@ use super::failure::{self, Failure};
 use crate::engine::{Duration, Time};
 use crate::i18n::{id, t};
 use crate::observe::needs::{self, Need};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity, some_of};
 use crate::observe::why::rules::advice::change;
@@ -83,7 +84,7 @@ fn explain(cx: &Context<'_>, container: &Container, trace: &RequestTrace) -> Opt
     };
     let finding = finding.fact(t!(evidence_variable, variable, name));
     if finding.is(id::cause_unknown_name) {
-        return Some(finding.advise(t!(next_correct_host_variable, variable)));
+        return Some(finding.advise(Advice::edit(t!(next_correct_host_variable, variable), cx.owner(container))));
     }
     Some(finding)
 }
@@ -133,7 +134,7 @@ pub(in crate::observe::why::rules) fn unknown_database(cx: &Context<'_>, service
     let finding = Finding::warning(t!(cause_unknown_database, service = service.name(), variable, name))
         .fact(t!(evidence_data_services, services = some_of(stores)))
         .fact(t!(evidence_application_not_run));
-    Some(finding.advise(t!(next_correct_host_variable, variable)).run(cx.inspect(service)))
+    Some(finding.advise(Advice::edit(t!(next_correct_host_variable, variable), [service])).run(cx.inspect(service)))
 }
 
 /// Adds the variable that an application takes its database from, and corrects it if the application's networks have
@@ -152,7 +153,7 @@ pub(in crate::observe::why::rules) fn with_database_variable(
     if !finding.is(id::cause_unknown_name) && !matches!(host.as_str(), "localhost" | "127.0.0.1") {
         return finding;
     }
-    let finding = finding.advise(t!(next_correct_host_variable, variable));
+    let finding = finding.advise(Advice::edit(t!(next_correct_host_variable, variable), cx.owner(container)));
     let (Some(service), Some(port)) = (cx.owner(container), port) else { return finding };
     let neighbours = cx.services().filter(|other| names::is_visible(cx, service, other, other.name()));
     let servers = neighbours.filter(|other| cx.running(other).iter().any(|(_, server)| server.listens(port.into())));

@@ -2,6 +2,7 @@
 
 use crate::engine::Duration;
 use crate::i18n::t;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::Finding;
 use crate::swarm::object::{NodeState, Service, StatusReason, TaskState};
@@ -79,7 +80,9 @@ fn marked_down(cx: &Context<'_>, node: &str, index: usize) -> Finding {
         Fault::PowerCut(_) | Fault::StopHost(_) | Fault::StopDaemon(_) | Fault::KillDaemon(_) => finding,
         _ => {
             let period = cx.state.and_then(|state| state.cluster.as_ref()).map(|it| it.heartbeat_period);
-            finding.fact(period.map(|period| t!(evidence_heartbeat_period, period))).advise(t!(next_longer_heartbeat))
+            finding
+                .fact(period.map(|period| t!(evidence_heartbeat_period, period)))
+                .advise(Advice::change(t!(next_longer_heartbeat), []))
         }
     }
 }

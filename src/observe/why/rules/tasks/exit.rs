@@ -6,6 +6,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::{Text, id, t};
 use crate::observe::log_errors::{abridged, earlier_cause};
 use crate::observe::reach::readable;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Severity, between, message_id, shortened, some_of};
 use crate::observe::why::chain::services::rollout;
@@ -102,17 +103,21 @@ fn out_of_memory(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let total = failure.host.description.memory_bytes >> 20;
     if limit == 0 || failure.host.engine.host_oom_killed(&container.name) {
         let cause = t!(cause_host_out_of_memory, name, node = failure.host.name, total);
-        return Some(Finding::error(cause).advise(t!(next_reserve_memory)));
+        return Some(Finding::error(cause).advise(Advice::edit(t!(next_reserve_memory), failure.service)));
     }
     let finding = Finding::error(t!(cause_out_of_memory, name, limit));
     if container.behaviour.memory_growth > 0 {
-        return Some(finding.fact(t!(evidence_memory_grows)).advise(t!(next_fix_leak)));
+        return Some(finding.fact(t!(evidence_memory_grows)).advise(Advice::edit(t!(next_fix_leak), failure.service)));
     }
     let flag = format!(
         "--limit-memory {}M",
         (limit * 2).max((container.behaviour.memory.max(container.contents.server.min_memory) >> 20) * 2)
     );
-    Some(finding.advise(t!(next_raise_limit)).run(failure.service.and_then(|service| cx.update(service, &flag))))
+    Some(
+        finding
+            .advise(Advice::edit(t!(next_raise_limit), failure.service))
+            .run(failure.service.and_then(|service| cx.update(service, &flag))),
+    )
 }
 
 /// The output of a container's last health check, if it failed.
@@ -180,28 +185,35 @@ fn unhealthy(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let missing = between(output, "exec: \"", "\"")
         .or_else(|| output.lines().next()?.strip_suffix(": not found")?.rsplit(' ').next());
     let finding = if let Some(command) = missing.filter(|program| program.contains(' ')) {
-        Finding::error(t!(cause_health_one_word, name, command)).advise(t!(next_split_probe))
+        Finding::error(t!(cause_health_one_word, name, command))
+            .advise(Advice::edit(t!(next_split_probe), failure.service))
     } else if let Some(program) = missing {
-        Finding::error(t!(cause_health_no_program, name, program)).advise(t!(next_other_probe))
+        Finding::error(t!(cause_health_no_program, name, program))
+            .advise(Advice::edit(t!(next_other_probe), failure.service))
     } else if health.log().last().is_some_and(|probe| probe.timed_out) {
         Finding::error(t!(cause_health_timeout, name, timeout = check.timeout))
-            .advise(t!(next_health_timeout))
+            .advise(Advice::edit(t!(next_health_timeout), failure.service))
             .for_example(failure.service, "--health-timeout DURATION")
     } else if ready_after >= failure::lifetime(container)? && !container.behaviour.never_healthy {
         let flags = format!("--health-start-period {}", ready_after * 2);
         Finding::error(t!(cause_health_too_early, name, needed = ready_after))
-            .advise(t!(next_start_period))
+            .advise(Advice::edit(t!(next_start_period), failure.service))
             .run(update(flags))
     } else if let Some(port) = probed_port.filter(|port| !served.is_empty() && !served.contains(port)) {
-        Finding::error(t!(cause_health_wrong_port, name, port, ports = some_of(&served))).advise(t!(next_probe_port))
+        Finding::error(t!(cause_health_wrong_port, name, port, ports = some_of(&served)))
+            .advise(Advice::edit(t!(next_probe_port), failure.service))
     } else if let Some(own) = failure.service.and_then(|service| probed_own_name(cx, service, &check.test)) {
-        Finding::error(t!(cause_health_own_name, name, own)).advise(t!(next_probe_localhost))
+        Finding::error(t!(cause_health_own_name, name, own))
+            .advise(Advice::edit(t!(next_probe_localhost), failure.service))
     } else if let Some(port) = probed_port.filter(|_| output.contains("Failed to connect")).filter(|_| never_passed) {
-        Finding::error(t!(cause_health_not_listening, name, port)).advise(t!(next_start_period_or_port))
+        Finding::error(t!(cause_health_not_listening, name, port))
+            .advise(Advice::edit(t!(next_start_period_or_port), failure.service))
     } else if let Some(line) = output.lines().last() {
-        Finding::error(t!(cause_unhealthy_output, name, output = abridged(line, 150))).advise(t!(next_fix_probe))
+        Finding::error(t!(cause_unhealthy_output, name, output = abridged(line, 150)))
+            .advise(Advice::edit(t!(next_fix_probe), failure.service))
     } else {
-        Finding::error(t!(cause_unhealthy, name, count = check.retries)).advise(t!(next_fix_probe))
+        Finding::error(t!(cause_unhealthy, name, count = check.retries))
+            .advise(Advice::edit(t!(next_fix_probe), failure.service))
     };
     let inspect = format!("docker inspect -f '{{{{json .State.Health}}}}' {}", &container.id.text()[..12]);
     let command = finding.command.clone().or_else(|| cx.docker_on(failure.host, &inspect));
@@ -236,31 +248,41 @@ fn required_variable(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding>
 }
 
 fn set_variable(failure: &Failure<'_>, variable: &str, cause: Text) -> Finding {
-    let finding = Finding::error(cause).advise(t!(next_set_variable));
+    let finding = Finding::error(cause).advise(Advice::edit(t!(next_set_variable), failure.service));
     finding.for_example(failure.service, &format!("--env-add {variable}=VALUE"))
 }
 
 fn refused_start(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let name = failure.name;
     Some(match failure.container?.runtime.refusal? {
-        Refusal::MissingFile(variable) => missing_secret(cx, failure)
-            .unwrap_or_else(|| Finding::error(t!(cause_file_variable, name, variable)).advise(t!(next_grant_secret))),
+        Refusal::MissingFile(variable) => missing_secret(cx, failure).unwrap_or_else(|| {
+            Finding::error(t!(cause_file_variable, name, variable))
+                .advise(Advice::edit(t!(next_grant_secret), failure.service))
+        }),
         Refusal::BothForms(variable) => Finding::error(t!(cause_both_forms, name, variable))
             .run(failure.service.and_then(|service| cx.update(service, &format!("--env-rm {variable}")))),
-        Refusal::OldFolder { old, new } => {
-            Finding::error(t!(cause_old_data_folder, name, old, new)).advise(t!(next_pin_or_move_data, new))
-        }
+        Refusal::OldFolder { old, new } => Finding::error(t!(cause_old_data_folder, name, old, new))
+            .advise(Advice::edit(t!(next_pin_or_move_data, new), failure.service)),
         Refusal::LockLost => {
             let flags = failure.service.and_then(|own| Some((own, rollout::stop_first_flags(cx.rollout(own)?, own))));
-            let finding = Finding::error(t!(cause_lock_lost, name)).advise(t!(next_one_server));
+            let finding =
+                Finding::error(t!(cause_lock_lost, name)).advise(Advice::edit(t!(next_one_server), failure.service));
             finding.run(flags.and_then(|(service, flags)| cx.update(service, &flags)))
         }
-        Refusal::OtherVersion => Finding::error(t!(cause_data_version, name)).advise(t!(next_migrate_data)),
-        Refusal::NotEmpty => Finding::error(t!(cause_folder_not_empty, name)).advise(t!(next_empty_folder)),
-        Refusal::ReadOnly => Finding::error(t!(cause_folder_read_only, name)).advise(t!(next_mount_writable)),
-        Refusal::Setting => Finding::error(t!(cause_setting_rejected, name)).advise(t!(next_correct_setting)),
-        Refusal::Background => Finding::error(t!(cause_server_in_background, name)).advise(t!(next_stay_in_foreground)),
-        Refusal::Locked => Finding::error(t!(cause_data_locked, name)).advise(t!(next_one_server)),
+        Refusal::OtherVersion => {
+            Finding::error(t!(cause_data_version, name)).advise(Advice::edit(t!(next_migrate_data), failure.service))
+        }
+        Refusal::NotEmpty => Finding::error(t!(cause_folder_not_empty, name))
+            .advise(Advice::edit(t!(next_empty_folder), failure.service)),
+        Refusal::ReadOnly => Finding::error(t!(cause_folder_read_only, name))
+            .advise(Advice::edit(t!(next_mount_writable), failure.service)),
+        Refusal::Setting => Finding::error(t!(cause_setting_rejected, name))
+            .advise(Advice::edit(t!(next_correct_setting), failure.service)),
+        Refusal::Background => Finding::error(t!(cause_server_in_background, name))
+            .advise(Advice::edit(t!(next_stay_in_foreground), failure.service)),
+        Refusal::Locked => {
+            Finding::error(t!(cause_data_locked, name)).advise(Advice::edit(t!(next_one_server), failure.service))
+        }
     })
 }
 
@@ -273,7 +295,10 @@ fn line_endings(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
         Gap::Assumed(Text::Message(id::container_script_crlf, arguments)) => Some(arguments.first()?.1.clone()),
         _ => None,
     })?;
-    Some(Finding::error(t!(cause_script_crlf, name = failure.name, path)).advise(t!(next_convert_crlf)))
+    Some(
+        Finding::error(t!(cause_script_crlf, name = failure.name, path))
+            .advise(Advice::edit(t!(next_convert_crlf), failure.service)),
+    )
 }
 
 fn unresolved_name(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
@@ -283,8 +308,10 @@ fn unresolved_name(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let peer = forms.iter().find_map(|(start, end)| between(&line, start, end))?.split(':').next()?;
     let client = names::Client::of(cx, failure.host, failure.container?);
     let lead = t!(cause_exits_unresolved, name = failure.name, peer);
-    let too_early =
-        || Finding::note(t!(cause_started_too_early, name = failure.name, peer)).advise(t!(next_retry_in_app));
+    let too_early = || {
+        Finding::note(t!(cause_started_too_early, name = failure.name, peer))
+            .advise(Advice::outside(t!(next_retry_in_app)))
+    };
     Some(names::unresolved(cx, &client, peer).map_or_else(too_early, |finding| finding.after(lead)))
 }
 
@@ -296,7 +323,8 @@ fn shell_without_input(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Findin
     let command = failure.service.and_then(|service| cx.update(service, "--args 'sleep 1d'"));
     let cause = t!(cause_shell_exits, name = failure.name, program);
     let command = command.filter(|_| container.spec().command.is_empty());
-    (is_interactive && is_alone).then(|| Finding::error(cause).advise(t!(next_long_command)).run(command))
+    (is_interactive && is_alone)
+        .then(|| Finding::error(cause).advise(Advice::edit(t!(next_long_command), failure.service)).run(command))
 }
 
 fn finished(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
@@ -305,22 +333,26 @@ fn finished(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let restarts = failure.task.is_some_and(|task| task.spec.restart.condition == RestartCondition::Any);
     Some(match restarts {
         false => Finding::note(t!(cause_command_finished, name, command)),
-        true if failure::lifetime(container)? < AT_ONCE => {
-            Finding::error(t!(cause_exits_at_once, name, command)).advise(t!(next_foreground_or_job))
-        }
-        true => Finding::error(t!(cause_finishes_and_restarts, name, command)).advise(t!(next_foreground_or_job)),
+        true if failure::lifetime(container)? < AT_ONCE => Finding::error(t!(cause_exits_at_once, name, command))
+            .advise(Advice::edit(t!(next_foreground_or_job), failure.service)),
+        true => Finding::error(t!(cause_finishes_and_restarts, name, command))
+            .advise(Advice::edit(t!(next_foreground_or_job), failure.service)),
     })
 }
 
 fn missing_program(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let line = last_words(cx, failure, &["not found"]).filter(|_| code(failure) == Some(127))?;
     let program = line.strip_suffix(": not found").or(line.strip_suffix(": command not found"))?.rsplit(": ").next()?;
-    Some(Finding::error(t!(cause_no_program, name = failure.name, program)).advise(t!(next_check_command)))
+    Some(
+        Finding::error(t!(cause_no_program, name = failure.name, program))
+            .advise(Advice::edit(t!(next_check_command), failure.service)),
+    )
 }
 
 fn read_only(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let line = last_words(cx, failure, &["read-only file system"])?;
-    let finding = Finding::error(t!(cause_read_only, name = failure.name, line)).advise(t!(next_writable_mount));
+    let finding = Finding::error(t!(cause_read_only, name = failure.name, line))
+        .advise(Advice::edit(t!(next_writable_mount), failure.service));
     Some(finding.for_example(failure.service, "--mount-add type=tmpfs,dst=PATH"))
 }
 
@@ -331,7 +363,10 @@ fn permission_denied(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding>
         .and_then(|rest| rest.rsplit(": ").next())
         .filter(|_| code(failure) == Some(126))
     {
-        return Some(Finding::error(t!(cause_not_executable, name = failure.name, program)).advise(t!(next_chmod)));
+        return Some(
+            Finding::error(t!(cause_not_executable, name = failure.name, program))
+                .advise(Advice::edit(t!(next_chmod), failure.service)),
+        );
     }
     let container = failure.container?;
     let users = [container.spec().user.as_str(), container.contents.user.as_str(), "root"];
@@ -339,9 +374,12 @@ fn permission_denied(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding>
     if let Some(file) = container.files.iter().find(|file| line.contains(&file.path)) {
         let (path, mode, owner) = (&file.path, format!("{:04o}", file.mode), file.owner.0.to_string());
         let cause = t!(cause_secret_unreadable, name = failure.name, user, path, mode, owner);
-        return Some(Finding::error(cause).advise(t!(next_secret_owner)));
+        return Some(Finding::error(cause).advise(Advice::edit(t!(next_secret_owner), failure.service)));
     }
-    Some(Finding::error(t!(cause_permission_denied, name = failure.name, user, line)).advise(t!(next_match_owner)))
+    Some(
+        Finding::error(t!(cause_permission_denied, name = failure.name, user, line))
+            .advise(Advice::edit(t!(next_match_owner), failure.service)),
+    )
 }
 
 fn missing_secret(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
@@ -359,7 +397,8 @@ fn peer_not_ready(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let lead = t!(cause_exits_unconnected, name = failure.name);
     Some(match request::newest_failure(cx, &is_own) {
         Some(trace) => request::diagnose(cx, &trace).after(lead),
-        None => Finding::error(t!(cause_peer_not_ready, name = failure.name, line)).advise(t!(next_retry_in_app)),
+        None => Finding::error(t!(cause_peer_not_ready, name = failure.name, line))
+            .advise(Advice::outside(t!(next_retry_in_app))),
     })
 }
 

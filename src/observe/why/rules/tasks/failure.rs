@@ -5,6 +5,7 @@ use crate::engine::{Duration, Time};
 use crate::i18n::t;
 use crate::observe::log_errors::abridged;
 use crate::observe::storage::{is_config, last_name};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, Severity, between, shortened, some_of};
 use crate::observe::why::rules::cluster::node;
@@ -46,7 +47,7 @@ impl Failure<'_> {
     /// The finding of a rule that recognises the error, but whose cause is gone.
     pub(in crate::observe::why::rules) fn repaired(&self) -> Finding {
         let finding = Finding::note(t!(cause_repaired, name = self.name, node = self.host.name));
-        finding.advise(t!(next_wait)).run("wait 15s".to_owned())
+        finding.advise(Advice::question(t!(next_wait))).run("wait 15s".to_owned())
     }
 }
 
@@ -133,7 +134,7 @@ pub(in crate::observe::why) fn killed(cx: &Context<'_>, service: &Service) -> Op
     } else {
         Finding::note(t!(cause_killed, task = name, node = host.name))
     };
-    Some(finding.advise(t!(next_events)).run(format!("why {} --events", task.id.text())))
+    Some(finding.advise(Advice::question(t!(next_events))).run(format!("why {} --events", task.id.text())))
 }
 
 /// The task that has last failed or completed.
@@ -252,10 +253,16 @@ fn missing_bind_source(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Findin
         let finding = Finding::error(t!(cause_bind_missing, name = failure.name, path, node = host.name));
         if may_be_file(cx, failure, path) && cx.world.env.rules.lost_data_is_reported {
             return Some(
-                finding.advise(t!(next_copy_file)).run(failure.service.and_then(|service| cx.inspect(service))),
+                finding
+                    .advise(Advice::edit(t!(next_copy_file), failure.service))
+                    .run(failure.service.and_then(|service| cx.inspect(service))),
             );
         }
-        return Some(finding.advise(t!(next_create_path)).run(cx.on(host, &format!("mkdir -p {}", quote(path)))));
+        return Some(
+            finding
+                .advise(Advice::command(t!(next_create_path)))
+                .run(cx.on(host, &format!("mkdir -p {}", quote(path)))),
+        );
     }
     // An empty directory in place of the existing one would only hide the problem.
     let nodes = some_of(holders.iter().map(|host| &host.name));
@@ -268,7 +275,11 @@ fn missing_bind_source(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Findin
         let holder = best.find(|holder| can_be_pinned(cx, service, holder))?;
         cx.update(service, &format!("--constraint-add node.hostname=={}", holder.name))
     });
-    Some(finding.advise(t!(next_copy_or_pin)).run(pin.or_else(|| cx.on(holders[0], &format!("ls -l {}", quote(path))))))
+    Some(
+        finding
+            .advise(Advice::edit(t!(next_copy_or_pin), failure.service))
+            .run(pin.or_else(|| cx.on(holders[0], &format!("ls -l {}", quote(path))))),
+    )
 }
 
 /// Whether either name of a bind mount suggests a file, or settings that an empty directory would hide.
@@ -296,7 +307,10 @@ fn can_be_pinned(cx: &Context<'_>, service: &Service, host: &Host) -> bool {
 
 fn relative_path(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let MountFailure::RelativePath(path) = failure.mount()? else { return None };
-    Some(Finding::error(t!(cause_relative_path, name = failure.name, path)).advise(t!(next_absolute_path)))
+    Some(
+        Finding::error(t!(cause_relative_path, name = failure.name, path))
+            .advise(Advice::edit(t!(next_absolute_path), failure.service)),
+    )
 }
 
 fn port_taken(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
@@ -306,7 +320,7 @@ fn port_taken(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let Some(holder) = host.engine.containers.values().find(holds) else { return Some(failure.repaired()) };
     let cause = t!(cause_port_taken, name = failure.name, port, node = host.name, container = holder.name);
     let command = cx.docker_on(host, &format!("docker ps --filter name={}", holder.name));
-    Some(Finding::error(cause).advise(t!(next_free_port)).run(command))
+    Some(Finding::error(cause).advise(Advice::outside(t!(next_free_port))).run(command))
 }
 
 fn disk_full(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
@@ -329,7 +343,11 @@ fn pool_overlaps(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
         return Some(leftover_network(cx, task, host).unwrap_or_else(|| failure.repaired()));
     };
     let cause = t!(cause_pool_overlaps, network, subnet = subnet.to_string(), other, node = host.name);
-    Some(Finding::error(cause).advise(t!(next_other_subnet)).run(cx.docker_on(host, "docker network ls")))
+    Some(
+        Finding::error(cause)
+            .advise(Advice::edit(t!(next_other_subnet), failure.service))
+            .run(cx.docker_on(host, "docker network ls")),
+    )
 }
 
 /// A network that the swarm has removed is still on the host, and has the subnet of one of the task's networks.
@@ -341,7 +359,7 @@ fn leftover_network(cx: &Context<'_>, task: &Task, host: &Host) -> Option<Findin
     let finding =
         Finding::error(t!(cause_leftover_network, network = own.name(), other = old.name(), node = host.name));
     let list = format!("docker ps -a --filter network={}", old.name());
-    Some(finding.advise(t!(next_remove_leftover)).run(cx.docker_on(host, &list)))
+    Some(finding.advise(Advice::outside(t!(next_remove_leftover))).run(cx.docker_on(host, &list)))
 }
 
 fn executable(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
@@ -349,27 +367,31 @@ fn executable(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let (program, name) = (shortened(&exec.program, 60), failure.name);
     let finding = match exec.problem {
         ExecProblem::Directory => Finding::error(t!(cause_program_is_directory, name, program)),
-        ExecProblem::NotExecutable => Finding::error(t!(cause_not_executable, name, program)).advise(t!(next_chmod)),
-        ExecProblem::NotFound if program.contains(' ') => {
-            Finding::error(t!(cause_command_one_word, name, program)).advise(t!(next_split_command))
-        }
-        ExecProblem::NotFound if program.starts_with('-') => {
-            Finding::error(t!(cause_option_as_command, name, program)).advise(t!(next_options_first))
-        }
-        ExecProblem::NotFound => Finding::error(t!(cause_no_program, name, program)).advise(t!(next_check_command)),
+        ExecProblem::NotExecutable => Finding::error(t!(cause_not_executable, name, program))
+            .advise(Advice::edit(t!(next_chmod), failure.service)),
+        ExecProblem::NotFound if program.contains(' ') => Finding::error(t!(cause_command_one_word, name, program))
+            .advise(Advice::edit(t!(next_split_command), failure.service)),
+        ExecProblem::NotFound if program.starts_with('-') => Finding::error(t!(cause_option_as_command, name, program))
+            .advise(Advice::edit(t!(next_options_first), failure.service)),
+        ExecProblem::NotFound => Finding::error(t!(cause_no_program, name, program))
+            .advise(Advice::edit(t!(next_check_command), failure.service)),
     };
     Some(finding.run(failure.service.and_then(|service| cx.inspect(service))))
 }
 
 fn unknown_user(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let ErrorCause::UnknownAccount(user) = failure.cause? else { return None };
-    let finding = Finding::error(t!(cause_unknown_user, name = failure.name, user)).advise(t!(next_numeric_user));
+    let finding = Finding::error(t!(cause_unknown_user, name = failure.name, user))
+        .advise(Advice::edit(t!(next_numeric_user), failure.service));
     Some(finding.for_example(failure.service, "--user UID"))
 }
 
 fn host_sysctl(_: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
     let ErrorCause::HostSysctl(key) = failure.cause? else { return None };
-    Some(Finding::error(t!(cause_host_sysctl, name = failure.name, key)).advise(t!(next_sysctl_on_nodes)))
+    Some(
+        Finding::error(t!(cause_host_sysctl, name = failure.name, key))
+            .advise(Advice::edit(t!(next_sysctl_on_nodes), failure.service)),
+    )
 }
 
 fn file_onto_directory(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {

@@ -5,6 +5,7 @@ use super::plain_registry;
 use crate::i18n::t;
 use crate::net::EPHEMERAL;
 use crate::observe::faults::{FaultId, FaultKind};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, some_of};
 use crate::observe::why::rules::networking::{network, ports};
@@ -50,7 +51,7 @@ pub(super) fn pull(cx: &Context<'_>, failure: &Failure<'_>) -> Option<Finding> {
             return Some(failure.repaired());
         }
         let finding = Finding::error(t!(cause_pull_not_retried, service = service.name(), node = host.name));
-        return Some(finding.advise(t!(next_replace_tasks)).run(cx.update(service, "--force")));
+        return Some(finding.advise(Advice::command(t!(next_replace_tasks))).run(cx.update(service, "--force")));
     };
     let image = familiar(without_digest(reference));
     let needs_login = cx.world.try_pull(host.id, reference, true).is_ok();
@@ -66,9 +67,10 @@ fn credentials_not_forwarded(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Findin
     pull.needs_login.then(|| match manager {
         Some(manager) => Finding::error(t!(cause_no_registry_auth, image, node))
             .fact(t!(evidence_logged_in, node = manager.name, registry))
-            .advise(t!(next_forward_credentials))
+            .advise(Advice::command(t!(next_forward_credentials)))
             .run(cx.on(manager, &format!("docker service update -d --with-registry-auth --force {}", service.name()))),
-        None => Finding::error(t!(cause_needs_login, image, node)).advise(t!(next_login, registry)),
+        None => Finding::error(t!(cause_needs_login, image, node))
+            .advise(Advice::edit(t!(next_login, registry), [pull.service])),
     })
 }
 
@@ -91,7 +93,11 @@ fn registry_unreachable(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
         _ => t!(cause_registry_unreachable, image, node, registry),
     };
     let is_stuck = pull.failure.task?.status.state == TaskState::Preparing;
-    let advice = if is_stuck { t!(next_restore_registry) } else { t!(next_restore_registry_and_wait) };
+    let advice = if is_stuck {
+        Advice::edit(t!(next_restore_registry), [pull.service])
+    } else {
+        Advice::outside(t!(next_restore_registry_and_wait))
+    };
     let has_digest = host.engine.has_content(pull.reference);
     let finding = Finding::error(cause).fact(has_digest.then(|| t!(evidence_digest_only, node, image))).advise(advice);
     Some(if is_slow || (!is_hosted && env.registry.is_down()) {
@@ -130,7 +136,11 @@ fn own_registry_obstacle(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
         return None;
     }
     let cause = t!(cause_registry_on_localhost, image, node = host.name, registry);
-    Some(Finding::error(cause).advise(t!(next_registry_service)).run(cx.manager("docker service ls")))
+    Some(
+        Finding::error(cause)
+            .advise(Advice::change(t!(next_registry_service), []))
+            .run(cx.manager("docker service ls")),
+    )
 }
 
 /// Why the routing mesh does not lead from one host to a task on another.
@@ -159,16 +169,22 @@ fn only_local(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     let is_outside = image.contains('/') && !env.registry.is_hosted(pull.reference, &env.catalogue);
     if is_outside {
         return Some(if requester.logged_in {
-            finding.advise(t!(next_push)).run(cx.docker_on(first, &format!("docker push {}", quote(image))))
+            finding
+                .advise(Advice::command(t!(next_push)))
+                .run(cx.docker_on(first, &format!("docker push {}", quote(image))))
         } else {
-            let advice = t!(next_login_and_push, node = first.name, image);
+            let advice = Advice::outside(t!(next_login_and_push, node = first.name, image));
             finding.advise(advice).run(cx.docker_on(first, "docker image ls"))
         });
     }
     let answers = cx.world.try_pull(first.id, pull.reference, requester.logged_in) == Err(PullFailure::Missing);
     Some(match env.registry.is_hosted(pull.reference, &env.catalogue) && answers {
-        true => finding.advise(t!(next_push)).run(cx.docker_on(first, &format!("docker push {}", quote(image)))),
-        false => finding.advise(t!(next_tag_and_push)).run(cx.docker_on(first, "docker image ls")),
+        true => finding
+            .advise(Advice::command(t!(next_push)))
+            .run(cx.docker_on(first, &format!("docker push {}", quote(image)))),
+        false => finding
+            .advise(Advice::edit(t!(next_tag_and_push), [pull.service]))
+            .run(cx.docker_on(first, "docker image ls")),
     })
 }
 
@@ -181,13 +197,13 @@ fn tag_never_built(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     let tags = some_of(env.registry.built_tags(image));
     let name = pull.service.name();
     let cause = t!(cause_tag_never_built, name, repository = repository(image), tag = tag(image), tags);
-    Some(Finding::error(cause).advise(t!(next_build_or_correct_tag, image)))
+    Some(Finding::error(cause).advise(Advice::edit(t!(next_build_or_correct_tag, image), [pull.service])))
 }
 
 fn missing_from_own_registry(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     let cause = t!(cause_not_in_registry, image = pull.image, registry = domain(pull.reference));
     let is_hosted = cx.world.env.registry.is_hosted(pull.reference, &cx.world.env.catalogue);
-    is_hosted.then(|| Finding::error(cause).advise(t!(next_registry_volume)))
+    is_hosted.then(|| Finding::error(cause).advise(Advice::edit(t!(next_registry_volume), [pull.service])))
 }
 
 fn no_such_image(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
@@ -199,7 +215,7 @@ fn no_such_image(cx: &Context<'_>, pull: &Pull<'_>) -> Option<Finding> {
     };
     let intended = cx.world.env.registry.misspelt(image, &cx.world.env.catalogue);
     let hint = intended.map(|intended| t!(evidence_similar_image, intended));
-    Some(Finding::error(cause).fact(hint).advise(t!(next_correct_image)))
+    Some(Finding::error(cause).fact(hint).advise(Advice::edit(t!(next_correct_image), [pull.service])))
 }
 
 /// The tag now names another image than the one that tasks run.
@@ -219,17 +235,19 @@ pub(in crate::observe::why) fn stale_tag(cx: &Context<'_>, service: &Service) ->
         let cause = t!(cause_stale_digest, service = name, image);
         let command = cx.update(service, &format!("--with-registry-auth --force --image {}", quote(image)));
         let finding = Finding::warning(cause).harmless().fact(t!(evidence_old_image, node = host.name));
-        return Some(finding.advise(t!(next_resolve_tag)).run(command));
+        return Some(finding.advise(Advice::command(t!(next_resolve_tag))).run(command));
     }
     let (builder, newest) = built?;
     let (host, _) = runs_other(newest.id()).filter(|_| pushed.is_none_or(|pushed| pushed.created <= newest.created))?;
     let finding = |cause| Finding::warning(cause).harmless().fact(t!(evidence_old_image, node = host.name));
     Some(if host.id == builder.id && pushed.is_none() {
         let cause = t!(cause_rebuilt, service = name, image);
-        finding(cause).advise(t!(next_replace_tasks)).run(cx.update(service, "--force"))
+        finding(cause).advise(Advice::command(t!(next_replace_tasks))).run(cx.update(service, "--force"))
     } else {
         let cause = t!(cause_rebuilt_not_pushed, service = name, image, node = builder.name);
-        finding(cause).advise(t!(next_tag_and_push)).run(cx.docker_on(builder, "docker image ls"))
+        finding(cause)
+            .advise(Advice::edit(t!(next_tag_and_push), [service]))
+            .run(cx.docker_on(builder, "docker image ls"))
     })
 }
 

@@ -1,7 +1,9 @@
 //! Rules for a task that no node can take, and for replicas that are spread unevenly.
 
+use super::former_node;
 use crate::i18n::{Text, id, t};
 use crate::observe::decision::{self, Placement};
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::Line;
 use crate::observe::why::base::finding::{Finding, Severity, message_id, some_of, some_texts};
@@ -59,7 +61,10 @@ pub(in crate::observe::why::rules) fn diagnose(cx: &Context<'_>, service: &Servi
     };
     cx.placements_left.set(left);
     let table = decision::of_placement(cx.world, &Placement { task: task.key, made: None })?;
-    let nodes = cx.nodes().filter(|node| satisfies(task, node) && task.node.is_none_or(|own| own == node.key));
+    let is_present = |node: &Node| cx.node_of(cx.world.host(node.host)).is_some_and(|newest| newest.id == node.id);
+    let nodes = cx
+        .nodes()
+        .filter(|node| is_present(node) && satisfies(task, node) && task.node.is_none_or(|own| own == node.key));
     let verdict = |node: &Node| table.rejected.iter().find(|rejected| *rejected.node == *cx.name(node.host));
     let candidates = nodes.filter_map(|node| Some((node, verdict(node)?))).collect();
     let pending = Pending { service, task, name, candidates };
@@ -112,7 +117,7 @@ fn blocked(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
     for note in queue::queue_notes(&cx.history, pending.task) {
         finding = finding.fact(note);
     }
-    Some(finding.advise(t!(next_unblock_queue)).run(format!("why {}", first.service_name)))
+    Some(finding.advise(Advice::change(t!(next_unblock_queue), [])).run(format!("why {}", first.service_name)))
 }
 
 fn start_first_deadlock(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
@@ -126,7 +131,7 @@ fn start_first_deadlock(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Findi
     let rollout = cx.rollout(pending.service)?;
     let flags = rollout::stop_first_flags(rollout, pending.service);
     let finding = Finding::error(t!(cause_pending_start_first, task = pending.name, held, kind = rollout.kind()));
-    Some(finding.advise(t!(next_stop_first)).run(cx.update(pending.service, &flags)))
+    Some(finding.advise(Advice::command(t!(next_stop_first))).run(cx.update(pending.service, &flags)))
 }
 
 fn not_retried(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
@@ -134,7 +139,7 @@ fn not_retried(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
     cx.nodes().find(|node| task.node.is_none_or(|own| own == node.key) && is_eligible(cx, task, node))?;
     Some(match pending::never_retried_note(&cx.history, &WorldView(cx.world).task(task, cx.state?)) {
         Some(_) => Finding::error(t!(cause_pending_outdated, task = pending.name))
-            .advise(t!(next_replace_tasks))
+            .advise(Advice::command(t!(next_replace_tasks)))
             .run(cx.update(pending.service, "--force")),
         None => Finding::note(t!(cause_task_not_running_yet, task = pending.name)).run("wait 5s".to_owned()),
     })
@@ -150,13 +155,18 @@ pub(in crate::observe::why::rules) fn unsatisfiable(
     service: &Service,
     constraints: &[Constraint],
 ) -> Option<Finding> {
+    if let Some(finding) = former_node::diagnose(cx, service, constraints) {
+        return Some(finding);
+    }
     if cx.nodes().any(|node| constraints.iter().all(|constraint| constraint.matches(node))) {
         return None;
     }
     let name = service.name();
     let Some(failing) = constraints.iter().find(|constraint| !cx.nodes().any(|node| constraint.matches(node))) else {
         let cause = t!(cause_pending_contradiction, service = name, constraints = some_of(constraints));
-        return Some(Finding::error(cause).advise(t!(next_remove_constraint)).run(cx.inspect(service)));
+        return Some(
+            Finding::error(cause).advise(Advice::edit(t!(next_remove_constraint), [service])).run(cx.inspect(service)),
+        );
     };
     let (constraint, key) = (failing.to_string(), failing.key.to_lowercase());
     let kept_out = membership::kept_out(cx, |host| match &*key {
@@ -170,7 +180,8 @@ pub(in crate::observe::why::rules) fn unsatisfiable(
     let written = service.spec.task.api.placement.iter().flat_map(|placement| &placement.constraints);
     let written = written.clone().find(|text| Constraint::parse(text).as_ref() == Ok(failing));
     let remove = written.and_then(|text| cx.update(service, &format!("--constraint-rm {}", quote(text))));
-    let removal = |cause| Finding::error(cause).advise(t!(next_remove_constraint)).run(remove.clone());
+    let removal =
+        |cause| Finding::error(cause).advise(Advice::edit(t!(next_remove_constraint), [service])).run(remove.clone());
     let label = |prefix: &str| failing.key.get(prefix.len()..).filter(|_| key.starts_with(prefix));
     let finding = if let Some(label) = label("node.labels.").filter(|_| failing.equal) {
         missing_label(cx, service, failing, label, constraints)
@@ -199,7 +210,7 @@ pub(in crate::observe::why::rules) fn unsatisfiable(
     );
     let Some((old, new)) = written.zip(corrected(cx, failing)).filter(|_| has_wrong_key) else { return Some(finding) };
     let flags = format!("--constraint-rm {} --constraint-add {}", quote(old), quote(&new.to_string()));
-    Some(finding.advise(t!(next_replace_constraint)).run(cx.update(service, &flags)))
+    Some(finding.advise(Advice::command(t!(next_replace_constraint))).run(cx.update(service, &flags)))
 }
 
 /// A constraint with the prefix that its key needs, if a node then satisfies it.
@@ -242,6 +253,10 @@ fn missing_label(
     let home = data::home(cx, service).and_then(|(_, home)| cx.node_of(home.host));
     let home =
         home.filter(|node| cx.swarm.contains(node.host) && all.iter().all(|it| it == failing || it.matches(node)));
+    let advice = match home {
+        Some(node) => Advice::command(t!(next_label_home, node = cx.name(node.host), service = name)),
+        None => Advice::edit(t!(next_add_label), [service]),
+    };
     let chosen = home.or_else(|| cx.nodes().filter(suits).max_by_key(|node| near_label(node, label, &failing.value)));
     let meant = chosen.and_then(|node| {
         let (_, key) = near_label(node, label, &failing.value)?;
@@ -252,7 +267,7 @@ fn missing_label(
         cx.manager(&format!("docker node update --label-add {label} {}", node::reference(cx, node)))
     });
     let similar = similar.filter(|similar| *similar != label).map(|label| t!(evidence_similar_label, label));
-    Finding::error(cause).fact(meant.or(similar)).advise(t!(next_add_label)).run(command)
+    Finding::error(cause).fact(meant.or(similar)).advise(advice).run(command)
 }
 
 /// The key under which a node or its engine already has the wanted value, and whether it resembles the wanted key.
@@ -273,7 +288,7 @@ fn max_replicas(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
     let needed = replicas.div_ceil(u32::try_from(count).ok().filter(|count| *count > 0)?).max(limit + 1);
     let finding = Finding::error(t!(cause_pending_max_replicas, task = pending.name, limit, count, replicas));
     let command = cx.update(pending.service, &format!("--replicas-max-per-node {needed}"));
-    Some(finding.advise(t!(next_raise_max_replicas)).run(command))
+    Some(finding.advise(Advice::command(t!(next_raise_max_replicas))).run(command))
 }
 
 /// The services that hold what the task needs on these nodes.
@@ -285,7 +300,8 @@ fn host_port(_: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
     let nodes = pending.rejected_by(Filter::HostPort);
     let ports = some_of(pending.task.spec.ports.iter().filter(|port| !port.ingress).map(|port| port.published));
     let cause = t!(cause_pending_host_port, task = pending.name, ports, services = holders(&nodes));
-    (!nodes.is_empty()).then(|| Finding::error(cause).advise(t!(next_ingress_or_global)))
+    (!nodes.is_empty())
+        .then(|| Finding::error(cause).advise(Advice::edit(t!(next_ingress_or_global), [pending.service])))
 }
 
 fn platform(_: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
@@ -294,7 +310,7 @@ fn platform(_: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
     let actual = format!("{}/{}", node.description.os, node.description.architecture);
     Some(
         Finding::error(t!(cause_pending_platform, task = pending.name, built, actual))
-            .advise(t!(next_build_for_platform)),
+            .advise(Advice::edit(t!(next_build_for_platform), [pending.service])),
     )
 }
 
@@ -304,7 +320,7 @@ fn plugin(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
     let missing = pending.task.spec.plugins.iter().filter(|plugin| !plugin.is_met_by(installed));
     let cause = t!(cause_pending_plugin, task = pending.name, plugins = some_of(missing.map(|plugin| &plugin.name)));
     let command = cx.docker_on(cx.world.host(node.host), "docker plugin ls");
-    Some(Finding::error(cause).advise(t!(next_install_plugin)).run(command))
+    Some(Finding::error(cause).advise(Advice::outside(t!(next_install_plugin))).run(command))
 }
 
 fn resources(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
@@ -323,7 +339,9 @@ fn resources(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
     if nodes.is_empty() {
         return None;
     }
-    let mut finding = Finding::error(cause).advise(t!(next_lower_reservation)).run(cx.inspect(pending.service));
+    let mut finding = Finding::error(cause)
+        .advise(Advice::edit(t!(next_lower_reservation), [pending.service]))
+        .run(cx.inspect(pending.service));
     match (cpus > 0, memory > 0) {
         (true, false) => finding = finding.for_example(Some(pending.service), "--reserve-cpu CORES"),
         (false, true) => finding = finding.for_example(Some(pending.service), "--reserve-memory SIZE"),
@@ -412,11 +430,11 @@ fn uneven_on(cx: &Context<'_>, service: &Service, host: Option<&Host>) -> Option
 /// can fail requests, so the command only lists them.
 fn spread_again(cx: &Context<'_>, service: &Service, finding: Finding) -> Finding {
     let advice = if caution::keeps_data(cx, service) {
-        t!(next_do_not_move, service = service.name())
+        Advice::question(t!(next_do_not_move, service = service.name()))
     } else if cx.focus.asks_about(Aspect::Placement) {
-        t!(next_spread_by_force, service = service.name())
+        Advice::edit(t!(next_spread_by_force, service = service.name()), [service])
     } else {
-        t!(next_may_spread, service = service.name())
+        Advice::edit(t!(next_may_spread, service = service.name()), [service])
     };
     finding.instead(advice, cx.list_tasks(service))
 }
@@ -461,7 +479,11 @@ pub(in crate::observe::why::rules) fn nodes_without_plugin(cx: &Context<'_>, ser
         spec.plugins.iter().find_map(|plugin| Some((plugin, unused().find(|node| lacks(node, plugin))?)))?;
     let nodes = some_of(unused().filter(|node| lacks(node, plugin)).map(|node| cx.name(node.host)));
     let finding = Finding::note(t!(cause_nodes_without_plugin, service = service.name(), nodes, plugin = plugin.name));
-    Some(finding.advise(t!(next_install_plugin)).run(cx.docker_on(cx.world.host(first.host), "docker plugin ls")))
+    Some(
+        finding
+            .advise(Advice::outside(t!(next_install_plugin)))
+            .run(cx.docker_on(cx.world.host(first.host), "docker plugin ls")),
+    )
 }
 
 /// A service that would use more nodes is kept off them by its constraints or by their availability.

@@ -1,6 +1,7 @@
 //! The rule about a registry without TLS, which a daemon uses only if its `daemon.json` lists it.
 
 use crate::i18n::t;
+use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, between, some_of};
 use crate::swarm::daemon::config::{DaemonConfig, INSECURE_REGISTRIES, PATH};
@@ -23,8 +24,12 @@ pub(super) fn refused(cx: &Context<'_>, host: &Host, registry: &str) -> Option<F
     hosts.sort_by_key(|host| host.id);
     let nodes = some_of(hosts.iter().map(|host| &host.name));
     let finding = Finding::error(t!(cause_plain_registry, registry, nodes));
-    if let Some(error) = hosts.iter().find_map(|host| cx.world.config_error(host.id)) {
-        return Some(finding.fact(t!(evidence_daemon_config, error)).advise(t!(next_correct_daemon_config)));
+    if let Some((host, error)) = hosts.iter().find_map(|host| Some((host.id, cx.world.config_error(host.id)?))) {
+        return Some(
+            finding
+                .fact(t!(evidence_daemon_config, error))
+                .advise(Advice::change(t!(next_correct_daemon_config), [Effect::Restarts(host)])),
+        );
     }
     let mut names_by_script: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for host in hosts {
@@ -34,7 +39,7 @@ pub(super) fn refused(cx: &Context<'_>, host: &Host, registry: &str) -> Option<F
         .iter()
         .map(|(script, names)| format!("for h in {}; do {script}; done", names.join(" ")))
         .collect::<Vec<_>>();
-    Some(finding.advise(t!(next_list_insecure_registry)).run(loops.join("; ")))
+    Some(finding.advise(Advice::outside(t!(next_list_insecure_registry))).run(loops.join("; ")))
 }
 
 /// Makes the host `$h` accept the registry. It keeps what the file has, and does not show it: that may be a password.

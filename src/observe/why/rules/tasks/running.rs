@@ -4,6 +4,7 @@ use super::{exit, failure};
 use crate::engine::Duration;
 use crate::i18n::t;
 use crate::observe::reach::readable;
+use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Level, Severity};
 use crate::observe::why::rules::services::update;
@@ -93,7 +94,9 @@ fn loop_without_history(cx: &Context<'_>, service: &Service, task: &Task) -> Opt
     let [.., before, last] = *ends else { return None };
     let cause = t!(cause_restarts_without_history, task = docker_name_of(task), every = readable(last - before));
     let command = cx.manager("docker swarm update --task-history-limit 5");
-    let finding = Finding::error(cause).advise(t!(next_keep_history)).run(command.or_else(|| cx.list_tasks(service)));
+    let finding = Finding::error(cause)
+        .advise(Advice::command(t!(next_keep_history)))
+        .run(command.or_else(|| cx.list_tasks(service)));
     (cx.world.now() - last <= (last - before) * 2).then_some(finding)
 }
 
@@ -120,10 +123,13 @@ fn symptom(cx: &Context<'_>, service: &Service, task: &Task, container: &Contain
             _ => Finding::warning(t!(cause_check_failing, task = name, count, retries)),
         };
         let command = on_container("inspect -f '{{json .State.Health}}'");
-        return Some(exit::with_probe(finding, container).advise(t!(next_fix_probe)).run(command));
+        return Some(
+            exit::with_probe(finding, container).advise(Advice::edit(t!(next_fix_probe), [service])).run(command),
+        );
     }
     let limit = container.memory_limit().unwrap_or(host.description.memory_bytes) >> 20;
     let used = container.memory_in_use(cx.world.now()) >> 20;
-    let finding = Finding::warning(t!(cause_memory_grows, task = name, used, limit)).advise(t!(next_fix_leak));
+    let finding = Finding::warning(t!(cause_memory_grows, task = name, used, limit))
+        .advise(Advice::edit(t!(next_fix_leak), [service]));
     leaks(container).then(|| finding.run(on_container("stats --no-stream").or_else(|| cx.list_tasks(service))))
 }
