@@ -156,7 +156,7 @@ why_by_command = {" "}(`{ $command }`)
 why_unscheduled_until_update = The scheduler no longer retries this task, because { $service } was updated{ $changed } after the task was created. The update in progress will replace it.
 why_node_eligible_now = A node is now eligible, so a new task would be scheduled.
 why_no_node_eligible_yet = No node is eligible yet, but a new task would be retried.
-why_unscheduled_outdated = The scheduler no longer retries this task, because { $service } was updated{ $changed } after the task was created. { $outlook } Create one with `docker service update --force { $service }`.
+why_unscheduled_outdated = The scheduler no longer retries this task, because { $service } was updated{ $changed } after the task was created. { $outlook } For the repair, run `why { $service }`.
 why_start_first_deadlock = With { $kind } order start-first, the old { $task } keeps running until this task starts, but this task cannot be scheduled until the old one stops.
 why_pulling = { $node } has been pulling image { $image } since { $since }.
 why_pull_registry_unreachable = { $node } cannot reach the registry. The pull is not retried, so the task keeps reporting this error.
@@ -187,7 +187,7 @@ why_job_ignores_node = Jobs do not react to node failures: { $outlook }.
 why_last_reported_running = Node { $node } is { $state }, so this is the last reported state of the task. { $actual }
 why_job_survives_drain = { $node } is drained, but draining a node does not stop job tasks.
 why_job_awaits_node = the task is not replaced until { $node } reconnects or has been Down for 24 hours
-why_global_job_no_retry = A global job does not create another task on { $node }, even after the node recovers. Rerun the job with `docker service update --force { $service }`.
+why_global_job_no_retry = A global job does not create another task on { $node }, even after the node recovers. Only an update of { $service } reruns the job.
 why_service_gone = Service { $service } was removed at { $time }
 why_task_gone_from_node = Task { $task } no longer exists: it was { $state } on { $node } when its service was removed at { $time }
 why_task_gone_with_service = Task { $task } no longer exists: its service was removed at { $time }
@@ -292,13 +292,13 @@ why_holder_heading = Why service { $service } is using the { $resource } that th
 why_exceeds_every_node = The task's reservation exceeds the total capacity of every node.
 # $count: used by other locales.
 why_exceeds_nodes = The task's reservation exceeds the total capacity of { $nodes }.
-why_hint_role = change a node's role with `docker node promote` or `docker node demote`
+why_hint_role = `docker node promote` and `docker node demote` change a node's role
 why_hint_hostname = a node's hostname cannot be changed with a docker command
 why_hint_id = a node's ID is assigned when it joins the swarm and never changes
 why_hint_ip = a node's IP address cannot be changed with a docker command
 why_hint_platform = a node's OS and architecture cannot be changed with a docker command
 why_hint_engine_label = engine labels are set in each node's Docker daemon configuration
-why_hint_node_label = set the label with `docker node update --label-add`
+why_hint_node_label = `docker node update --label-add` sets the label
 why_hint_unknown = nodes have no such attribute
 
 ## Errors

@@ -66,14 +66,19 @@ fn a_change_that_adds_a_route_keeps_the_clients_of_its_port() {
 #[test]
 #[ignore = "slow"]
 fn advice_to_remove_a_service_warns_of_its_data() {
-    for (image, has_data) in [("postgres:16", true), ("nginx:1.27", false)] {
+    for (image, volumes, has_data) in
+        [("postgres:16", "'data:/var/lib/postgresql/data'", true), ("nginx:1.27", "", false)]
+    {
         let [old, new] = ["dnsrr", "vip"].map(|mode| {
-            let settings = format!("environment: [POSTGRES_PASSWORD=example], deploy: {{ endpoint_mode: {mode} }}");
-            format!("services:\n  db: {{ image: '{image}', {settings} }}\n")
+            let deploy = format!("endpoint_mode: {mode}, placement: {{ constraints: [node.hostname==w1] }}");
+            let settings = format!("environment: [POSTGRES_PASSWORD=example], volumes: [{volumes}]");
+            format!(
+                "volumes: {{ data: }}\nservices:\n  db: {{ image: '{image}', {settings}, deploy: {{ {deploy} }} }}\n"
+            )
         });
         let report = run(&prepare(&[("old.yml", &old), ("stack.yml", &new)]), "change");
         let mut findings = report["findings"].as_array().unwrap().iter();
         let finding = findings.find(|it| it["id"] == "stops-serving").unwrap_or_else(|| panic!("{report:#}"));
-        assert_eq!(finding.to_string().contains("/var/lib/postgresql/data"), has_data, "{finding:#}");
+        assert_eq!(finding["fix"].as_str().unwrap().contains("app_data"), has_data, "{finding:#}");
     }
 }

@@ -11,39 +11,40 @@ fn catalogue() -> BTreeMap<String, String> {
     message.captures_iter(&english).map(|found| (found[1].to_owned(), found[2].trim().to_owned())).collect()
 }
 
-/// The first word of each sentence, and of the clause after a purpose or a condition, each with the rest of its sentence.
-fn openings(text: &str) -> Vec<(String, &str)> {
-    let opening = compiled(r"^(?:(?:To|If|Once|For) [^,]*, )?([A-Za-z]+) ");
-    text.split(". ").filter_map(|sentence| Some((opening.captures(sentence)?[1].to_lowercase(), sentence))).collect()
+/// The first word of a sentence, or of the clause after its purpose or condition, if an object follows it.
+fn opening(sentence: &str) -> Option<String> {
+    let object = r"(?:it|them|the|a|an|that|its|another|both|some|first)\b|`docker|--";
+    let pattern = compiled(&format!(r"^(?:(?:To|If|Once|For) [^,]*, )?([A-Za-z]+) (?:{object})"));
+    Some(pattern.captures(sentence)?[1].to_lowercase())
 }
 
-/// The sentences of a message that start with one of these verbs, or offer a Docker command. A question to `why` changes
-/// nothing, and nor does what the user is told not to do.
-fn orders<'t>(text: &'t str, verbs: &BTreeSet<String>) -> Vec<&'t str> {
-    let offer = compiled(r"\b(?:with|run) `docker ");
-    let commands =
-        openings(text).into_iter().filter(|(word, sentence)| verbs.contains(word) || offer.is_match(sentence));
-    let commands = commands.map(|(_, sentence)| sentence);
-    commands.filter(|sentence| !sentence.contains("`why") && !sentence.starts_with("Do not ")).collect()
-}
-
-/// The verbs with which advice begins: the opening words that an object follows.
+/// The verbs with which the sentences of advice begin.
 fn verbs(catalogue: &BTreeMap<String, String>) -> BTreeSet<String> {
     let advice = catalogue.iter().filter(|(id, _)| id.starts_with("next_"));
-    let order = compiled(
-        r"^(?:(?:To|If|Once|For) [^,]*, )?[A-Za-z]+ (?:it|them|the|a|an|that|its|another|both|some|with|`|--)",
-    );
-    let openings = advice.flat_map(|(_, text)| openings(text)).filter(|(_, sentence)| order.is_match(sentence));
-    let mut verbs: BTreeSet<String> = openings.map(|(word, _)| word).collect();
-    verbs.retain(|word| !matches!(word.as_str(), "if" | "once" | "for" | "only" | "or") && !word.ends_with("ing"));
+    let mut verbs: BTreeSet<String> = advice.flat_map(|(_, text)| text.split(". ")).filter_map(opening).collect();
+    verbs.retain(|word| !matches!(word.as_str(), "for" | "if" | "in" | "once" | "only") && !word.ends_with("ing"));
     verbs
+}
+
+/// The sentences of a message that begin with one of these verbs, or offer a Docker command.
+/// A question to `why` changes nothing.
+fn orders<'t>(text: &'t str, verbs: &BTreeSet<String>) -> Vec<&'t str> {
+    let offer = compiled(r"\b(?:one|it|them|the \w+) with `docker |(?:, r|^R)un `docker ");
+    let is_order =
+        |sentence: &&str| opening(sentence).is_some_and(|word| verbs.contains(&word)) || offer.is_match(sentence);
+    text.split(". ").filter(is_order).filter(|sentence| !sentence.contains("`why")).collect()
 }
 
 #[test]
 fn no_message_of_why_but_advice_gives_an_order() {
     let catalogue = catalogue();
     let verbs = verbs(&catalogue);
-    for order in ["It is Ready. Run `docker swarm leave` on it.", "To start over, leave first.", "Demote it first."] {
+    for order in [
+        "It is Ready. Run `docker swarm leave` on it.",
+        "To start over, leave first.",
+        "Demote it first.",
+        "Rerun the job with `docker service update --force web`.",
+    ] {
         assert_eq!(orders(order, &verbs).len(), 1, "{order}");
     }
     let source = module_source("src/observe/why");

@@ -120,9 +120,12 @@ fn warns_of(answer: &Explanation, service: &str) -> bool {
 /// Runs a line on a copy. Each of its commands must succeed, and the answer must name each service that loses data.
 fn follow(lab: &WhyHarness, answer: &Explanation, line: &str, figures: &mut Figures) -> Result<(), String> {
     let mut copy = lab.clone();
-    let output = copy.run(&if line.starts_with("for ") { line.to_owned() } else { line.replace("; ", " && ") });
-    if copy.status() != 0 {
-        return Err(format!("`{line}` is refused:\n{output}"));
+    // Only a loop has a semicolon inside a command.
+    for command in if line.starts_with("for ") { vec![line] } else { line.split("; ").collect() } {
+        let output = copy.run(command);
+        if copy.status() != 0 {
+            return Err(format!("`{command}` is refused:\n{output}"));
+        }
     }
     copy.pass(Duration::from_minutes(1));
     let mut lost = &data(lab) - &data(&copy);

@@ -8,6 +8,7 @@ use crate::observe::why::assessment::verdict::accepts_writes;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::Severity;
 use crate::observe::why::rules::advice::data;
+use crate::observe::why::rules::cluster::membership;
 use crate::observe::why::rules::commands::command;
 use crate::observe::why::rules::networking::{ports, proxy};
 use crate::observe::why::rules::requests::clients::external_requests;
@@ -139,8 +140,8 @@ impl Expected {
 /// Local volumes and folders, by host and path.
 type Copies = BTreeMap<(HostId, String), DataMount>;
 
-/// The data that a service uses or has used on the swarm's members. No update can keep the database in an anonymous
-/// volume, so that only gets a warning.
+/// The data that a service uses or has used on the swarm's members, and on hosts that can join it again. No update can
+/// keep the database in an anonymous volume, so that only gets a warning.
 fn reachable_data(cx: &Context<'_>, service: &Service) -> Copies {
     let mut copies = Copies::new();
     let containers = cx.tasks(service).filter_map(|task| cx.host_of(task).zip(cx.container_of(task)));
@@ -157,7 +158,10 @@ fn reachable_data(cx: &Context<'_>, service: &Service) -> Copies {
             copies.insert((home.host.id, mount.path.clone()), mount);
         }
     }
-    copies.retain(|(host, _), _| cx.swarm.contains(*host) && cx.node_of(cx.world.host(*host)).is_some());
+    copies.retain(|(id, _), _| {
+        let host = cx.world.host(*id);
+        (cx.swarm.contains(*id) && cx.node_of(host).is_some()) || membership::readmission(cx, host).is_some()
+    });
     copies
 }
 

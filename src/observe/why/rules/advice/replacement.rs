@@ -58,7 +58,8 @@ impl<'a> Replacement<'a> {
         let mut mounts = data::mounts(cx, self.service);
         if self.by_hand {
             // Most edits repair a service that has never run, and so has nothing to lose.
-            mounts.retain(|mount| mount.home(data::hosts(cx)).is_some());
+            let serves = cx.running(self.service).iter().any(|(_, container)| container.is_in_service(cx.world.now()));
+            mounts.retain(|mount| (serves && mount.scope == Scope::Task) || mount.home(data::hosts(cx)).is_some());
         }
         if data::has_database_in_named_volume(cx, self.service) {
             mounts.retain(|mount| mount.scope == Scope::Node || self.declares(mount) || self.has_content(cx, mount));

@@ -51,7 +51,7 @@ pub(super) fn leave_and_join(cx: &Context<'_>, host: &Host) -> Option<String> {
 }
 
 /// The line that brings back a host which has left the swarm or was removed from it, and the node that it will be.
-pub(in crate::observe::why::rules) fn readmission(cx: &Context<'_>, host: &Host) -> Option<(String, Node)> {
+pub(in crate::observe::why) fn readmission(cx: &Context<'_>, host: &Host) -> Option<(String, Node)> {
     let line = match removed(cx, host) {
         Some(_) => join_once_free(cx, host).and(leave_and_join(cx, host))?,
         // Its old entry must be demoted first.
