@@ -66,14 +66,12 @@ fn a_change_that_adds_a_route_keeps_the_clients_of_its_port() {
 #[test]
 #[ignore = "slow"]
 fn advice_to_remove_a_service_warns_of_its_data() {
-    for (image, volumes, has_data) in
-        [("postgres:16", "'data:/var/lib/postgresql/data'", true), ("nginx:1.27", "", false)]
-    {
+    for (volumes, has_data) in [("'data:/srv/uploads'", true), ("", false)] {
         let [old, new] = ["dnsrr", "vip"].map(|mode| {
-            let deploy = format!("endpoint_mode: {mode}, placement: {{ constraints: [node.hostname==w1] }}");
-            let settings = format!("environment: [POSTGRES_PASSWORD=example], volumes: [{volumes}]");
+            let settings = "update_config: { order: start-first }, placement: { constraints: [node.hostname==w1] }";
+            let deploy = format!("deploy: {{ endpoint_mode: {mode}, {settings} }}");
             format!(
-                "volumes: {{ data: }}\nservices:\n  db: {{ image: '{image}', {settings}, deploy: {{ {deploy} }} }}\n"
+                "volumes: {{ data: }}\nservices:\n  web: {{ image: 'nginx:1.27', volumes: [{volumes}], {deploy} }}\n"
             )
         });
         let report = run(&prepare(&[("old.yml", &old), ("stack.yml", &new)]), "change");

@@ -7,7 +7,7 @@
 //! | --- | --- |
 //! | `? SUBJECT: RULE.. [~ TEXT]` | The first three lines after the verdicts and the change state these causes and contain the text. The suggested command succeeds on the first host and on the last. |
 //! | `! SUBJECT: RULE` | The rule is quiet. |
-//! | `+ SUBJECT: MESSAGE` | The answer has this message anywhere. |
+//! | `+ SUBJECT: MESSAGE [~ TEXT]` | The answer has this message and the text anywhere. |
 //! | `?> TEXT`, `?> !TEXT` | The command suggested for the last `?` contains the text, or does not. |
 //! | `?! WARNING [~ TEXT]` | The answer to the last `?` has this warning, named without `caution_`, with the text in an argument. |
 //! | `= LEVEL` | The assessment has this level. |
@@ -217,7 +217,10 @@ fn run_case(case: &str) -> Result<(), String> {
                 check_answer(&lab, subject, expected).map(|checked| answer = checked)
             }
             ("! ", Some((subject, rule))) => check_quiet(&lab, subject, rule),
-            ("+ ", Some((subject, id))) => check_that(&ask(&lab, subject)?, |answer| states(&answer.facts(), id)),
+            ("+ ", Some((subject, expected))) => check_that(&ask(&lab, subject)?, |answer| {
+                let (id, text) = expected.split_once(" ~ ").unwrap_or((expected, ""));
+                states(&answer.facts(), id) && answer.to_string().contains(text)
+            }),
             ("?>", _) => check_that(&answer, |answer| {
                 let (text, command) = (line[2..].trim(), suggestion(answer).replace('\'', ""));
                 command.contains(text.trim_start_matches('!')) != text.starts_with('!')
