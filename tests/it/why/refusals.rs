@@ -22,6 +22,7 @@ use rand_chacha::ChaCha8Rng;
 use std::collections::{BTreeMap, BTreeSet};
 use swarmlab::internals::engine::Duration;
 use swarmlab::internals::observe::why::{Explanation, Fact};
+use swarmlab::internals::observe::{View, WorldView};
 
 const FOLDER: &str = "/var/lib/postgresql/data";
 const DATABASES: [&str; 3] = ["orders", "users", "ledger"];
@@ -39,6 +40,15 @@ fn data(lab: &WhyHarness) -> BTreeSet<Data> {
         _ => None,
     });
     mounts.collect()
+}
+
+/// Only a leader knows which tasks are meant to run, and the return of a manager can cause an election.
+fn await_leader(lab: &mut WhyHarness) {
+    for _ in 0..18 {
+        if WorldView(lab.session.world()).leader().is_none() {
+            lab.pass(Duration::from_secs(10));
+        }
+    }
 }
 
 fn hosts(prefix: &str, count: usize) -> Vec<String> {
@@ -128,11 +138,13 @@ fn follow(lab: &WhyHarness, answer: &Explanation, line: &str, figures: &mut Figu
         }
     }
     copy.pass(Duration::from_minutes(1));
+    await_leader(&mut copy);
     let mut lost = &data(lab) - &data(&copy);
     if !lost.is_empty() {
         // The fault behind the refusal may lose it too.
         let mut control = lab.clone();
         control.pass(copy.session.world().now() - lab.session.world().now());
+        await_leader(&mut control);
         lost = &lost & &data(&control);
     }
     figures.announced_losses += lost.len();
@@ -173,6 +185,8 @@ fn run_case(mut lab: WhyHarness, case: &str, figures: &mut Figures) -> Result<()
         while let Some(step) = lines.next_if(|line| line.starts_with("> ")) {
             steps.push(step[2..].split_once(": ").expect("advice and a line"));
         }
+        // Bare `why` may speak of any recent refusal, so each has a lab of its own.
+        let mut lab = lab.clone();
         let output = lab.run(refused);
         if lab.status() == 0 {
             return Err(format!("`{refused}` is not refused:\n{output}"));
