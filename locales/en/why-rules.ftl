@@ -63,6 +63,15 @@ next_resume_stalled = Start it again, with new tasks:
 next_resume_loses_data = A new update would resume it, but also empty the data of { $service }. Back that up first. To see the tasks:
 next_continue_after_exit = A job (`--mode global-job` or `replicated-job`) suits tasks that are meant to end. Or let the update continue:
 cause_update_paused_by_exit = The update of { $service } is paused, because { $task } exited with status 0. An update counts any exit as a failure.
+cause_mesh_holds_port = { $service } cannot bind port { $port } on { $node } (address already in use), because the routing mesh keeps it open for the service's own earlier tasks.
+cause_update_race = Swarm's updater lost a race: when { $task } failed, it stopped the last old task of { $service } before it noticed the failure. With --update-delay 10s or --update-order start-first, that task keeps running.
+evidence_update_race = The updater's worker and its failure check both wait for a task's end, and either can come first.
+next_prevent_race = Make one of those settings before the next release.
+next_republish = Close port { $port } with one update, and open it with another. Requests to it fail in between:
+next_way_back_lost = { $is_same_image ->
+    [true] If you finish the release, a rollback no longer restores the earlier spec.
+   *[false] If you finish the release, a rollback no longer restores { $image }.
+  }
 next_replace_tasks = Replace the tasks:
 next_handle_signal = Start the program with `exec`, handle SIGTERM in it, or use --init.
 

@@ -69,3 +69,4 @@ next_resume_daemon = { $several ->
    *[false] Resume the daemon:
 }
 next_match_stack_file = Correct the stack file too if it differs, or the next deploy undoes this.
+next_set_in_stack_file = The next deploy undoes this, unless the stack file has { $settings }.

@@ -57,3 +57,4 @@ next_resume_daemon = { $several ->
    *[false] Возобновите работу демона:
 }
 next_match_stack_file = Исправьте и файл стека, если он отличается, иначе deploy это отменит.
+next_set_in_stack_file = Следующий deploy это отменит, если в файле стека нет { $settings }.

@@ -142,6 +142,13 @@ impl<'a> Release<'a> {
         }
     }
 
+    /// The task whose failure should have ended the update, but let it stop the last old tasks.
+    pub(crate) fn lost_race(self, world: &World) -> Option<&'a Task> {
+        let running = || world.swarm_leader()?.1.leader.as_ref()?.update_race(self.service.key);
+        let ended = self.service.update_status.as_ref().and_then(|status| status.failures?.race);
+        self.store.tasks.get(ended.or_else(running)?).map(|task| &**task)
+    }
+
     fn rolled_back_at(self) -> Option<Time> {
         let failure = self.record?.failure.as_ref()?;
         failure.rolled_back.then_some(failure.at)

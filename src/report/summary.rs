@@ -163,7 +163,8 @@ impl Summary {
         for trial in &mut self.trials {
             let first = trial.findings.iter_mut().filter(|finding| explained.insert((finding.check, finding.failed)));
             let session = finished.filter(|run| run.seed == trial.seed).map(|run| &run.session);
-            diagnose(plan, trial.seed, session, first.collect());
+            let warnings = trial.observations.warnings.as_deref().unwrap_or_default();
+            diagnose(plan, trial.seed, session, warnings, first.collect());
         }
     }
 

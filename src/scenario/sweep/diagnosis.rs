@@ -8,6 +8,7 @@ use crate::observe::why::{Explanation, Fact};
 use crate::observe::{View, WorldView};
 use crate::predicate::{Condition, Focus, Subject};
 use crate::scenario::run::{Execution, RunOptions, faults};
+use crate::scenario::warning::{Warning, WarningKind};
 use crate::scenario::{Scenario, When};
 use crate::session::Session;
 use std::cmp::Reverse;
@@ -28,8 +29,14 @@ const SYMPTOMS: [MessageId; 3] = [id::cause_converging, id::cause_last_hop, id::
 const NO_CAUSE: [MessageId; 2] = [id::cause_last_change, id::cause_nothing_found];
 
 /// Fills in [`Finding::faults`], [`Finding::why`] and [`Finding::cause`] for the expectations and output checks that did not pass in
-/// the run with this seed. `finished` is that run's final session, if the caller still has it.
-pub(crate) fn diagnose(plan: &Scenario, seed: u64, finished: Option<&Session>, mut findings: Vec<&mut Finding>) {
+/// the run with this seed. `finished` is that run's final session, if the caller still has it, and `warnings` are its warnings.
+pub(crate) fn diagnose(
+    plan: &Scenario,
+    seed: u64,
+    finished: Option<&Session>,
+    warnings: &[Warning],
+    mut findings: Vec<&mut Finding>,
+) {
     findings.retain(|finding| finding.check < plan.expectations.len() + plan.outputs.len());
     findings.sort_by_key(|finding| finding.inspect_at);
     let mut replay = Replay::new(plan, RunOptions { seed: Some(seed), ..RunOptions::default() });
@@ -43,7 +50,7 @@ pub(crate) fn diagnose(plan: &Scenario, seed: u64, finished: Option<&Session>, m
         };
         // What is wrong with the swarm need not be the reason that a step printed something else.
         if finding.check < plan.expectations.len() {
-            finding.cause = diagnosis.summary;
+            finding.cause = diagnosis.after_failed_step(warnings, !finding.faults.is_empty());
         }
         finding.why = diagnosis.text;
         finding.why_at = Some(diagnosis.at);
@@ -87,6 +94,21 @@ impl Diagnosis {
     /// The id of the cause, if `why` has found one.
     pub(crate) fn cause(&self) -> Option<MessageId> {
         self.causes.last().copied().filter(|_| is_specific(&self.causes))
+    }
+
+    /// The summary, after the first step that had failed by then. That step replaces a mere symptom. It does not precede
+    /// a cause in a run with faults, which may be the reason that it failed.
+    fn after_failed_step(&self, warnings: &[Warning], has_faults: bool) -> String {
+        let failed =
+            warnings.iter().filter(|warning| warning.kind == WarningKind::FailedStep && warning.at <= self.at.nanos());
+        let Some(step) = failed.min_by_key(|warning| warning.at) else { return self.summary.clone() };
+        let error = Vec::from_iter(step.error.lines().map(str::trim)).join(": ");
+        let failure = format!("A step failed first. {}.", error.trim_end_matches('.'));
+        match self.cause() {
+            None => failure,
+            Some(_) if has_faults => self.summary.clone(),
+            Some(_) => format!("{failure} {}", self.summary),
+        }
     }
 
     fn is_symptom(&self) -> bool {

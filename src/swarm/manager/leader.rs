@@ -161,6 +161,11 @@ impl Leader {
         self.loops.as_ref()?.orchestrators.update_pause(service)
     }
 
+    /// The task at whose failure a service's running update has lost its race.
+    pub(crate) fn update_race(&self, service: ServiceKey) -> Option<TaskKey> {
+        self.loops.as_ref()?.orchestrators.update_race(service)
+    }
+
     /// Whether the control loops are running, no write is in flight, and the service has no active updater.
     pub fn updates_nothing(&self, service: ServiceKey) -> bool {
         self.loops.as_ref().is_some_and(|loops| !loops.orchestrators.is_updating(service)) && self.turn.is_none()

@@ -1,6 +1,6 @@
 //! Services (control-plane.md §1.2-§1.4).
 
-use super::{Attachment, Id, Meta, PortConfig, ServiceKey, ServiceSpec};
+use super::{Attachment, Id, Meta, PortConfig, ServiceKey, ServiceSpec, TaskKey};
 use crate::engine::Time;
 use std::sync::Arc;
 
@@ -69,6 +69,8 @@ pub struct UpdateStatus {
 pub struct UpdateFailures {
     /// The task whose failure exceeded the ratio.
     pub task: Id,
+    /// The task whose failure let the updater stop the last old tasks, because a worker saw it before the main loop did.
+    pub race: Option<TaskKey>,
     /// Number of failed tasks.
     pub failed: u32,
     /// Number of slots to update.

@@ -83,6 +83,12 @@ impl Orchestrators {
         replacements.iter().find_map(|replacement| replacement.updaters.pause(service))
     }
 
+    /// The task at whose failure the service's running update has lost its race.
+    pub(crate) fn update_race(&self, service: ServiceKey) -> Option<TaskKey> {
+        let replacements = [&self.replicated.replacement, &self.global.replacement];
+        replacements.iter().find_map(|replacement| replacement.updaters.race(service))
+    }
+
     /// Whether the task has a pending delayed start.
     pub fn is_delayed(&self, task: TaskKey) -> bool {
         let replacements = [&self.replicated.replacement, &self.global.replacement];

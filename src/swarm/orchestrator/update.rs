@@ -19,7 +19,7 @@ use super::update_worker::Workers;
 use crate::engine::{Duration, Time};
 use crate::swarm::component::{Ids, LeaderTimer, Outbox, Writer};
 use crate::swarm::object::{
-    FailureAction, Id, Service, Task, TaskKey, UpdateConfig, UpdateFailures, UpdateState, UpdateStatus,
+    FailureAction, Id, Service, Task, TaskKey, UpdateConfig, UpdateFailures, UpdateOrder, UpdateState, UpdateStatus,
 };
 use crate::swarm::store::{ChangeReason, Transaction};
 #[cfg(feature = "internals")]
@@ -54,6 +54,8 @@ pub(super) struct Updater {
     terminated: VecDeque<(TaskKey, Id)>,
     /// Tasks already counted as failures.
     failed: BTreeSet<TaskKey>,
+    /// The task whose failure should have ended a stop-first update, and instead freed its worker for the last slots.
+    pub(super) race: Option<TaskKey>,
     /// A task that terminates within this period of starting counts as a failure.
     monitor: Duration,
     phase: Phase,
@@ -151,6 +153,7 @@ impl Updater {
             in_flight: None,
             terminated: VecDeque::new(),
             failed: BTreeSet::new(),
+            race: None,
             monitor: config.monitor,
             phase: Phase::Starting,
             stopped: false,
@@ -319,6 +322,10 @@ impl Updater {
             if self.phase == Phase::Dispatching {
                 if worker_is_first && self.worker_on_task_update(task, cx) {
                     self.dispatch_slots(cx.out);
+                    let is_tolerated = self.config.tolerates(self.failed.len() as u32 + 1, self.slots.len() as u32);
+                    if self.phase == Phase::Finishing && !is_tolerated && self.config.order == UpdateOrder::StopFirst {
+                        self.race = Some(task.key);
+                    }
                 }
                 self.advance(cx);
             }
@@ -409,7 +416,7 @@ impl Updater {
         status.failures = blamed.map(|task| {
             let (failed, slots) = (self.failed.len() as u32, self.slots.len() as u32);
             let tolerated = (0..failed).rfind(|count| self.config.tolerates(*count, slots)).unwrap_or(0);
-            UpdateFailures { task, failed, slots, tolerated }
+            UpdateFailures { task, race: self.race, failed, slots, tolerated }
         });
         match write {
             Write::Complete => status.completed_at = Some(now),

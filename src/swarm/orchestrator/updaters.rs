@@ -76,6 +76,11 @@ impl Updaters {
         self.running.get(&service)?.pause()
     }
 
+    /// See [`Updater::race`].
+    pub(super) fn race(&self, service: ServiceKey) -> Option<TaskKey> {
+        self.running.get(&service)?.race
+    }
+
     /// The next slot that the service's update will replace.
     #[cfg(test)]
     pub(super) fn next_slot(&self, service: ServiceKey) -> Option<u32> {

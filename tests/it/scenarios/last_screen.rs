@@ -203,3 +203,50 @@ fn the_help_for_a_missing_stack_file_shows_the_key_that_supplies_it() {
     sandbox.write("a.toml", &format!("{scenario}{key}"));
     assert!(!sandbox.ok("run a.toml", "").contains("Warnings"));
 }
+
+/// The cause in the report of each seed that fails.
+fn causes(sandbox: &Sandbox, arguments: &str, seeds: impl IntoIterator<Item = u64>) -> Vec<String> {
+    let results = seeds.into_iter().map(|seed| sandbox.run(&format!("run {arguments} --seed {seed}"), ""));
+    let failed = results.filter(|result| result.status == Some(1));
+    failed.map(|result| closing(&result.stdout).split_once("Cause").unwrap().1.to_owned()).collect()
+}
+
+#[test]
+fn a_failed_step_precedes_its_symptoms() {
+    let cause = causes(&cases("failed-step"), "deploy-dies.toml", [0]).remove(0);
+    assert!(cause.contains("missing.yml: no such file") && !cause.contains("refused"), "{cause}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_lost_quorum_precedes_a_dead_host_unless_that_has_the_data() {
+    let sandbox = cases("quorum");
+    let stateless = causes(&sandbox, "zone.toml", 1..=6);
+    assert!(!stateless.is_empty() && stateless.iter().all(|cause| cause.contains("1 of 3 managers")), "{stateless:#?}");
+    let database = "--mount type=volume,src=data,dst=/data -p 80:80 --constraint node.hostname==w1 app:1";
+    sandbox.edit("zone.toml", "-p 80:80 nginx", database);
+    sandbox.edit(
+        "zone.toml",
+        "kill m1 m3 w1",
+        "ssh w1 'docker exec $(docker ps -q) touch /data/orders'; kill m1 m3 w1",
+    );
+    sandbox.edit("zone.toml", "http://w1,w2/", "http://w1/");
+    let stateful = causes(&sandbox, "zone.toml", 1..=2);
+    assert!(stateful.len() == 2 && stateful.iter().all(|cause| cause.contains("w1")), "{stateful:#?}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_race_of_the_updater_is_named_with_settings_that_prevent_it() {
+    let sandbox = cases("race");
+    sandbox.edit("race.toml", "--replicas 2", "--replicas 2 --label swarmlab.update-race=worst");
+    let cause = causes(&sandbox, "race.toml", [1]).remove(0);
+    let settings =
+        Vec::from_iter(compiled(r"--update-\w+ [\w-]+").find_iter(&cause).map(|found| found.as_str().to_owned()));
+    assert_eq!(settings.len(), 2, "{cause}");
+    for setting in settings {
+        sandbox
+            .write("safe.toml", &sandbox.read("race.toml").replace("--replicas 2", &format!("--replicas 2 {setting}")));
+        assert_eq!(causes(&sandbox, "safe.toml", 1..=2), Vec::<String>::new(), "{setting}");
+    }
+}

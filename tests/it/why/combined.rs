@@ -2,6 +2,7 @@
 //!
 //! `SWARMLAB_WHY_COMBINED=FIRST..LAST` sets the seeds, and `SWARMLAB_WHY_SHOW=1` prints every answer.
 
+mod obstructions;
 mod stalls;
 
 use super::outcomes::argument;

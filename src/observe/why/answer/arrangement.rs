@@ -15,7 +15,7 @@ use crate::observe::why::base::partition;
 use crate::observe::why::chain::cluster::election::several_leaders;
 use crate::observe::why::rules::advice::change;
 use crate::observe::why::rules::cluster::{forced, membership};
-use crate::observe::why::rules::services::stack;
+use crate::observe::why::rules::services::{obstruction, stack};
 use crate::observe::why::trials::forecast::Forecast;
 use crate::observe::why::trials::plan;
 use crate::observe::why::trials::repair::{self, Advised};
@@ -178,7 +178,11 @@ pub(super) fn three_parts(cx: &Context<'_>, mut finding: Finding) -> Explanation
     if changed.into_iter().any(|service| stack::of(service).is_some())
         && !finding.observations.iter().any(change::is_stack_file_reminder)
     {
-        finding.observations.push(t!(next_match_stack_file));
+        let settings = obstruction::stack_settings(finding.command.as_deref().unwrap_or_default());
+        finding.observations.push(match settings.is_empty() {
+            true => t!(next_match_stack_file),
+            false => t!(next_set_in_stack_file, settings = Text::list(&settings)),
+        });
     }
     let alternative = finding.alternative.take();
     let mut out = Explanation::default();

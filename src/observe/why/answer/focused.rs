@@ -5,19 +5,20 @@ use super::diagnosis::subject_findings;
 use super::overview;
 use crate::i18n::{id, t};
 use crate::observe::serving::{Request, failing_probe};
-use crate::observe::why::assessment::{self, Assessment, Tone};
+use crate::observe::why::assessment::status::Serving;
+use crate::observe::why::assessment::{self, Assessment, Tone, Topic};
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::explanation::{Error, Explanation, Line};
 use crate::observe::why::base::finding::{CHAIN_MESSAGES, Finding, Level, Severity, message_id};
 use crate::observe::why::base::focus::{Aspect, Subject};
 use crate::observe::why::chain::subject::Subject as Object;
-use crate::observe::why::rules::advice::change;
+use crate::observe::why::rules::advice::{change, data};
 use crate::observe::why::rules::cluster::node;
 use crate::observe::why::rules::commands::command;
 use crate::observe::why::rules::networking::{names, ports};
 use crate::observe::why::rules::requests::{gap, latency};
 use crate::observe::why::rules::services::replicas::{self, Replicas};
-use crate::observe::why::rules::services::{configuration, obeyed, service, storage, update};
+use crate::observe::why::rules::services::{configuration, obeyed, obstruction, service, storage, update};
 use crate::observe::why::rules::tasks::{eviction, failure, image, placement};
 use crate::swarm::network::path::RequestSource;
 use crate::swarm::object::{Mode, Service, TaskState};
@@ -145,11 +146,13 @@ fn findings(cx: &Context<'_>, assessment: &Assessment, subject: &Subject) -> Opt
         Subject::Latency(_) => (String::new(), latency::findings(cx)),
         Subject::Requests(step) => {
             let trace = cx.focus.last_failure(cx.world, step.as_deref())?;
-            (format!("request {}", trace.number), of_request(cx, &trace))
+            let service = cx.with_known_state(|known| Some(gap::failed_service(known, &trace)?.name().clone()));
+            (format!("request {}", trace.number), with_quorum(cx, assessment, service, of_request(cx, &trace)))
         }
         Subject::FailingPort(host, port, path) => {
             let request = Request { host: cx.world.host_named(host)?, port: *port, path: path.clone() };
-            (publisher_name(cx, *port), of_port(cx, assessment, &request)?)
+            let service = cx.with_known_state(|known| Some(ports::publisher(known, *port)?.0.name().clone()));
+            (publisher_name(cx, *port), with_quorum(cx, assessment, service, of_port(cx, assessment, &request)?))
         }
         Subject::OpenPort(port) => (publisher_name(cx, *port), vec![obeyed::published_port(cx, *port)?]),
         Subject::Lookup(task, name) => (task.to_string(), vec![of_lookup(cx, task, name)?]),
@@ -208,7 +211,7 @@ fn of_name(cx: &Context<'_>, assessment: &Assessment, name: &str) -> Vec<Finding
     );
     faults.extend(shortage(cx, service));
     // That says more than the fault of any one task.
-    faults.splice(..0, obeyed::one_node(cx, service));
+    faults.splice(..0, obeyed::one_node(cx, service).or_else(|| obstruction::lost_race(cx, service)));
     let mut findings = Vec::new();
     for aspect in &cx.focus.aspects {
         // A missing task falsifies most conditions, but says nothing about lost data, an exit or an update's pace.
@@ -254,6 +257,9 @@ fn is_symptom(finding: &Finding) -> bool {
 
 /// Adds why the service that should have answered lacks replicas. That leads if `finding` is only its symptom.
 fn with_shortage(cx: &Context<'_>, finding: Finding, service: Option<&Service>) -> Vec<Finding> {
+    if let Some(race) = service.and_then(|service| obstruction::lost_race(cx, service)) {
+        return vec![race];
+    }
     let mut findings = service.map(|service| shortage(cx, service)).unwrap_or_default();
     if let Some(concentrated) = service.and_then(|service| obeyed::one_node(cx, service)) {
         return [vec![concentrated], findings].concat();
@@ -265,11 +271,41 @@ fn with_shortage(cx: &Context<'_>, finding: Finding, service: Option<&Service>) 
     findings
 }
 
+/// Puts a lost quorum first if it keeps a service down. With a leader, a dead host costs only seconds, unless it has the data.
+fn with_quorum(
+    cx: &Context<'_>,
+    assessment: &Assessment,
+    service: Option<Arc<str>>,
+    mut findings: Vec<Finding>,
+) -> Vec<Finding> {
+    let Some(name) = service.filter(|_| cx.quorum.is_lost()) else { return findings };
+    let is_down = assessment
+        .statuses
+        .iter()
+        .any(|status| status.name == name && status.is_short && status.serving == Serving::Nothing);
+    let is_host_fault =
+        findings.first().is_some_and(|first| !first.faults.is_empty() && first.severity != Severity::Outage);
+    let awaits_data = || {
+        cx.with_known_state(|known| {
+            let mounts = known.service(&name).map(|service| data::mounts(known, service)).unwrap_or_default();
+            let homes =
+                mounts.iter().filter_map(|mount| mount.home(data::hosts(known)).filter(|home| mount.is_valuable(home)));
+            homes.into_iter().any(|home| node::out_of_contact(known, home.host).is_some())
+        })
+    };
+    if is_down && is_host_fault && !awaits_data() {
+        let quorum = assessment.ranked.iter().find(|entry| entry.topic == Topic::Quorum);
+        findings.splice(..0, quorum.map(|entry| entry.finding.clone()));
+    }
+    findings
+}
+
 fn of_request(cx: &Context<'_>, trace: &RequestTrace) -> Vec<Finding> {
     let service = gap::failed_service(cx, trace);
     let mut findings = with_shortage(cx, gap::diagnose_past(cx, trace), service);
     if let Some(service) = service
         && findings[0].lead.is_none()
+        && !findings[0].is(id::cause_update_race)
     {
         findings[0].lead = Some(t!(cause_request_to_failed, service = service.name()));
     }

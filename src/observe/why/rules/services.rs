@@ -2,6 +2,7 @@
 
 pub(crate) mod configuration;
 pub(crate) mod obeyed;
+pub(crate) mod obstruction;
 pub(crate) mod replicas;
 pub(crate) mod service;
 pub(crate) mod stack;

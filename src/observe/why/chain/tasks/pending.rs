@@ -179,7 +179,12 @@ pub(in crate::observe::why) fn start_first_deadlock_note(world: &World, task: &T
             memory -= other_task.spec.reserved.memory_bytes;
         }
         let fits = stored.spec.reserved.nano_cpus <= cpus && stored.spec.reserved.memory_bytes <= memory;
-        let publishes = other.spec.ports.iter().any(|port| !port.ingress && stored.spec.ports.contains(port));
+        let host_ports = |task: &swarm::Task| {
+            Vec::from_iter(
+                task.spec.ports.iter().filter(|port| !port.ingress).map(|port| (port.published, port.protocol)),
+            )
+        };
+        let publishes = host_ports(other).iter().any(|port| host_ports(stored).contains(port));
         let conflicts = (cause.is_rejection_by(Filter::Resource) && other.spec.reserved != Default::default())
             || (cause.is_rejection_by(Filter::HostPort) && publishes)
             || (cause.is_rejection_by(Filter::MaxReplicas) && other.spec.max_replicas > 0);

@@ -8,7 +8,7 @@ use crate::observe::why::base::finding::{Finding, Severity, shortened, some_of};
 use crate::observe::why::rules::advice::change;
 use crate::observe::why::rules::cluster::{membership, node};
 use crate::observe::why::rules::requests::clients::external_requests;
-use crate::observe::why::rules::services::{service, storage};
+use crate::observe::why::rules::services::{obstruction, service, storage};
 use crate::observe::why::rules::tasks::dependency;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::image::facts::Source;
@@ -335,7 +335,9 @@ pub(in crate::observe::why::rules) fn host_mode(cx: &Context<'_>, service: &Serv
     let config = published(service).iter().find(|config| !config.ingress && config.published > 0)?;
     let nodes: BTreeSet<_> = cx.running(service).iter().map(|(host, _)| &host.name).collect();
     let cause = t!(cause_host_mode_port, service = service.name(), port = config.published, nodes = some_of(&nodes));
-    let is_partial = !nodes.is_empty() && nodes.len() < cx.nodes().count();
+    let is_partial = !nodes.is_empty()
+        && nodes.len() < cx.nodes().count()
+        && !obstruction::mesh_holds(cx, service, config.published);
     let finding = Finding::note(cause).run(cx.list_tasks(service));
     if service.spec.mode == Mode::Global {
         return is_partial.then_some(finding);

@@ -1,12 +1,12 @@
 //! Rules about updates and rollbacks, and about what they leave undone.
 
+use super::obstruction::{self, finished_task};
 use crate::i18n::{id, t};
 use crate::observe::release::{Progress, Release, ReleaseState, Stall};
 use crate::observe::why::base::advice::Advice;
 use crate::observe::why::base::context::Context;
 use crate::observe::why::base::finding::{Finding, Level, Severity, message_id};
 use crate::observe::why::chain::services::rollout;
-use crate::observe::why::chain::tasks::pending;
 use crate::observe::why::rules::advice::{caution, change};
 use crate::observe::why::rules::tasks::failure;
 use crate::observe::words::docker_name_of;
@@ -59,7 +59,7 @@ pub(super) fn has_completed(cx: &Context<'_>, service: &Service) -> bool {
 /// The command that returns from a release which is failing, if only its previous spec is known to work. Any update
 /// would overwrite that spec.
 pub(in crate::observe::why) fn way_back(cx: &Context<'_>, service: &Service) -> Option<String> {
-    cx.release(service)?.failed_task(cx.world)?;
+    cx.release(service)?.failed_task(cx.world).filter(|_| !obstruction::only_finishes(cx, service))?;
     let previous = &service.previous_spec.as_ref()?.task.api;
     if is_same_spec(previous, &service.spec.task.api) || has_failed_before(cx, service, previous) {
         return None;
@@ -181,11 +181,8 @@ fn reason(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<F
 /// The advice and the command that finish a stalled or paused release. `None` if its own tasks have crashed.
 pub(in crate::observe::why) fn resumption(cx: &Context<'_>, service: &Service) -> Option<(Advice, String)> {
     let release = cx.release(service)?;
-    if finished_task(cx, release).is_some() {
-        return Some((
-            Advice::command(t!(next_continue_after_exit)),
-            cx.update(service, "--update-failure-action continue")?,
-        ));
+    if let Some(removal) = obstruction::removal(cx, service) {
+        return Some(removal);
     }
     if !cx.is_stalled(service) && !cx.is_paused(service) {
         return None;
@@ -194,17 +191,6 @@ pub(in crate::observe::why) fn resumption(cx: &Context<'_>, service: &Service) -
         return None;
     }
     Some((Advice::command(t!(next_resume_stalled)), cx.update(service, "--force")?))
-}
-
-/// The task that has paused a release by succeeding, if it is not meant to run again.
-fn finished_task<'a>(cx: &Context<'_>, release: Release<'a>) -> Option<&'a Task> {
-    let rollout = release.rollout();
-    if rollout.progress != Progress::Paused || rollout.is_rollback {
-        return None;
-    }
-    let task = release.failed_task(cx.world)?;
-    let mut own = cx.state?.tasks.get(task.key).into_iter();
-    own.any(|own| failure::has_finished(cx, own) && pending::no_restart_reason(own).is_some()).then_some(task)
 }
 
 fn stalled(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<Finding> {
@@ -240,6 +226,9 @@ fn paused(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Finding 
             finding.fact(error).quote(t!(evidence_status), status)
         }
     };
+    if let Some((advice, command)) = obstruction::removal(cx, service) {
+        return finding.instead(advice, command);
+    }
     match way_back(cx, service) {
         Some(command) => finding.instead(Advice::command(t!(next_rollback)), command),
         None => finding.instead(Advice::command(t!(next_resume_update)), cx.update(service, "--force")),

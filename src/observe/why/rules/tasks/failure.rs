@@ -10,7 +10,7 @@ use crate::observe::why::base::context::{Command, Context};
 use crate::observe::why::base::finding::{Finding, Severity, between, shortened, some_of};
 use crate::observe::why::rules::cluster::node;
 use crate::observe::why::rules::networking::network;
-use crate::observe::why::rules::services::storage;
+use crate::observe::why::rules::services::{obstruction, storage};
 use crate::observe::words::docker_name_of;
 use crate::shell::quote;
 use crate::swarm::api::{ErrorCause, ExecProblem, MountFailure};
@@ -62,6 +62,7 @@ const START_RULES: &[Rule] = &[
     unknown_user,
     host_sysctl,
     file_onto_directory,
+    obstruction::own_port,
     storage::mount_failed,
     storage::file_removed,
     network::no_address_for_node,

@@ -9,10 +9,10 @@ use crate::observe::why::base::explanation::Line;
 use crate::observe::why::base::finding::{Finding, Severity, message_id, some_of, some_texts};
 use crate::observe::why::base::focus::Aspect;
 use crate::observe::why::base::scheduling::RejectedNode;
-use crate::observe::why::chain::services::rollout;
 use crate::observe::why::chain::tasks::{pending, queue};
 use crate::observe::why::rules::advice::{caution, data};
 use crate::observe::why::rules::cluster::{membership, node};
+use crate::observe::why::rules::services::obstruction;
 use crate::observe::words::docker_name_of;
 use crate::observe::{WorldView, nearest};
 use crate::shell::quote;
@@ -129,9 +129,9 @@ fn start_first_deadlock(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Findi
         () => t!(cause_held_resources),
     };
     let rollout = cx.rollout(pending.service)?;
-    let flags = rollout::stop_first_flags(rollout, pending.service);
+    let (advice, command) = obstruction::stop_first(cx, pending.service).unzip();
     let finding = Finding::error(t!(cause_pending_start_first, task = pending.name, held, kind = rollout.kind()));
-    Some(finding.advise(Advice::command(t!(next_stop_first))).run(cx.update(pending.service, &flags)))
+    Some(finding.instead(advice, command))
 }
 
 fn not_retried(cx: &Context<'_>, pending: &Pending<'_>) -> Option<Finding> {
