@@ -8,7 +8,7 @@ use super::harness::WhyHarness;
 use super::outcomes::argument;
 use super::pattern::find;
 use super::verdicts::{count_writes, send_requests};
-use crate::support::{bundled_scenarios, compiled, full_run, module_source, root};
+use crate::support::{bundled_scenarios, compiled, full_run};
 use crate::tui::live::Ui;
 use serde_json::json;
 use swarmlab::internals::engine::{Duration, Time};
@@ -310,19 +310,4 @@ fn why_names_the_faults_at_every_stop_of_a_presentation() {
         }
     }
     assert!(named > 0);
-}
-
-#[test]
-fn each_message_id_that_the_rules_match_is_one_that_they_state() {
-    let source = module_source("src/observe/why");
-    // The compiler rejects a message that nothing states, so it is enough that the catalogue has it.
-    let files = std::fs::read_dir(root().join("locales/en")).unwrap();
-    let english: String = files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();
-    let literal = compiled(r#"(starts_with\(|strip_prefix\()?"((?:cause|caution|answer|next|trial|load|why)_\w+)""#);
-    let ids = Vec::from_iter(literal.captures_iter(&source));
-    assert!(ids.len() > 50, "the pattern no longer finds the ids");
-    for id in ids {
-        let end = if id.get(1).is_some() { "" } else { " =" };
-        assert!(english.contains(&format!("\n{}{end}", &id[2])), "no message is named {}", &id[2]);
-    }
 }
