@@ -21,8 +21,8 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 use std::collections::{BTreeMap, BTreeSet};
 use swarmlab::internals::engine::Duration;
+use swarmlab::internals::observe::WorldView;
 use swarmlab::internals::observe::why::{Explanation, Fact};
-use swarmlab::internals::observe::{View, WorldView};
 
 const FOLDER: &str = "/var/lib/postgresql/data";
 const DATABASES: [&str; 3] = ["orders", "users", "ledger"];

@@ -41,10 +41,10 @@ fn a_stale_member_is_down_and_counts_towards_the_quorum() {
 #[test]
 fn the_advice_of_why_removes_a_stale_member() {
     let mut lab = rejoined("manager");
-    let why = run_unwrapped(&mut lab, "why m3 --events");
-    let advice: Vec<_> = why.split('`').filter(|quoted| quoted.starts_with("docker node")).collect();
-    assert_eq!(advice.len(), 2, "{why}");
-    for command in advice {
+    for verb in ["demote", "rm"] {
+        let why = run_unwrapped(&mut lab, "why m3");
+        let advice = crate::support::compiled(&format!("docker node {verb} [a-z0-9]{{25}}"));
+        let command = advice.find(&why).unwrap_or_else(|| panic!("{why}")).as_str();
         lab.run(&format!("{command} && wait 1s")).unwrap();
     }
     lab.check("nodes.size() == 3 && raft.members.size() == 3 && raft.members.all(m, m.up)").unwrap();
