@@ -57,7 +57,7 @@ fn cluster(size: ClusterSize) -> State {
             certificate: Default::default(),
             attachments: Default::default(),
             container_attachments: Default::default(),
-            status: NodeStatus { state: NodeState::Ready, message: "", addr: Ipv4Addr::LOCALHOST },
+            status: NodeStatus { state: NodeState::Ready, reason: StatusReason::None, addr: Ipv4Addr::LOCALHOST },
             host: HostId(1),
         })));
     }

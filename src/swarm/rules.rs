@@ -257,5 +257,7 @@ rules! {
     V1_14 = "1.14" {
         /// The `check` of a lesson's step gets the content of a withheld file, as every other condition does.
         checks_read_withheld_files,
+        /// `why` finishes a release that only its own settings or earlier tasks block, instead of advising a rollback.
+        why_finishes_releases,
     }
 }

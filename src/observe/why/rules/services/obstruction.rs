@@ -17,12 +17,19 @@ use crate::observe::words::docker_name_of;
 use crate::swarm::api::ErrorCause;
 use crate::swarm::object::{PortConfig, Service, Task, TaskState};
 
+/// False in an attempt of an earlier model, whose checks may rely on the advice to roll back.
+fn finishes_releases(cx: &Context<'_>) -> bool {
+    cx.world.env.rules.why_finishes_releases
+}
+
 /// The advice and the line that take the obstacle out of a release's way.
 pub(super) fn removal(cx: &Context<'_>, service: &Service) -> Option<(Advice, String)> {
     let release = cx.release(service)?;
-    continuation(cx, service, release)
-        .or_else(|| stop_first(cx, service))
-        .or_else(|| republication(cx, service, release))
+    let continuation = continuation(cx, service, release);
+    if !finishes_releases(cx) {
+        return continuation;
+    }
+    continuation.or_else(|| stop_first(cx, service)).or_else(|| republication(cx, service, release))
 }
 
 /// Introduces a command that finishes a release. Any update makes the present spec the one to roll back to.
@@ -52,7 +59,8 @@ fn is_one_off(cx: &Context<'_>, task: &Task) -> bool {
 /// Whether a release has paused on a task that only did what those of the earlier spec did. A server that exits with 0 has
 /// failed.
 pub(super) fn only_finishes(cx: &Context<'_>, service: &Service) -> bool {
-    cx.release(service).is_some_and(|release| finished_task(cx, release).is_some())
+    finishes_releases(cx)
+        && cx.release(service).is_some_and(|release| finished_task(cx, release).is_some())
         && cx.tasks(service).any(|old| is_outdated(old, service) && is_one_off(cx, old))
         && cx.running(service).is_empty()
 }
@@ -86,7 +94,7 @@ fn held_port(cx: &Context<'_>, service: &Service, task: &Task) -> Option<PortCon
 
 /// The mesh closes a port with the last task behind it, so that takes an update of its own.
 fn republication(cx: &Context<'_>, service: &Service, release: Release<'_>) -> Option<(Advice, String)> {
-    let held = held_port(cx, service, release.failed_task(cx.world)?)?;
+    let held = held_port(cx, service, release.failed_task(cx.world)?).filter(|_| finishes_releases(cx))?;
     // `--publish-rm` selects by the target, so it removes every host-mode port that leads there.
     let is_removed =
         |config: &&PortConfig| !config.ingress && (config.target, config.protocol) == (held.target, held.protocol);
