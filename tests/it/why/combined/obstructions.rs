@@ -37,8 +37,9 @@ fn one_answer_brings_a_blocked_release_to_every_replica() {
         hosts.extend((1..=workers).map(|number| format!("w{number}")));
         let mut lab = Lab::with_seed(managers, workers, seed);
         // A dead worker leaves as little room as a smaller cluster does.
-        if workers == 2 && pick(random, &[false, true]) {
-            lab.run(&format!("kill {}; wait 1m", hosts.pop().unwrap())).unwrap();
+        let dead = if workers == 2 && pick(random, &[false, true]) { hosts.pop() } else { None };
+        if let Some(host) = &dead {
+            lab.run(&format!("kill {host}; wait 1m")).unwrap();
         }
         let replicas = format!("--replicas {}", hosts.len());
         let mode = pick(random, &[&*replicas, "--mode global"]);
@@ -61,14 +62,17 @@ fn one_answer_brings_a_blocked_release_to_every_replica() {
         blocked += 1;
         let answer = why(&lab, pick(random, &["", "web"]));
         let context = format!("seed {seed}:\n{script}\n{answer}");
-        assert!(states(&answer, &["next_way_back_lost"]), "{context}");
-        lab.run(&repair(&answer).expect(&context)).expect(&context);
-        lab.run("wait 3m").unwrap();
+        let line = repair(&answer).expect(&context);
+        lab.run(&format!("{line}; wait 3m")).expect(&context);
+        // The return of the dead worker also makes room, and a global service then runs there too.
+        let replicas = hosts.len();
+        hosts.extend(dead.filter(|host| line.contains(&format!("boot {host}"))));
+        let wanted = if mode == "--mode global" { hosts.len() } else { replicas };
         let counts = ["nginx:1.26", "nginx:1.27"].map(|image| count_of(&mut lab, &hosts, image));
-        assert_eq!(counts, [0, hosts.len()], "{context}");
-        // The answer has said that this is the price.
+        assert_eq!(counts, [0, wanted], "{context}");
         let previous = lab.run("docker service inspect -f '{{.PreviousSpec.TaskTemplate.ContainerSpec.Image}}' web");
-        assert!(previous.unwrap().starts_with("nginx:1.27"), "{context}");
+        let is_way_back_lost = previous.unwrap().starts_with("nginx:1.27");
+        assert_eq!(states(&answer, &["next_way_back_lost"]), is_way_back_lost, "{context}");
     }
     println!("{blocked} of {} releases were blocked", seeds.len());
     assert!(blocked * 4 >= seeds.len() * 3, "only {blocked} releases were blocked");

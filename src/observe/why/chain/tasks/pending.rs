@@ -166,12 +166,16 @@ pub(in crate::observe::why) fn start_first_deadlock_note(world: &World, task: &T
     let cause = stored.error_cause()?;
     let mut older = state.tasks_of_service(service.key).filter(|other| {
         let wanted = other.status.state == TaskState::Running && other.desired <= TaskState::Running;
-        wanted && other.slot == stored.slot && other.key < stored.key
+        wanted
+            && other.slot == stored.slot
+            && other.key < stored.key
+            && stored.node.is_none_or(|node| other.node == Some(node))
     });
     // Whether the new task would fit on the old task's node without the old task.
     let blocks = |other: &Arc<swarm::Task>| {
         let Some(node) = other.node.and_then(|node| state.nodes.get(node)) else { return false };
-        let others = state.tasks_of_node(node.key).filter(|other_task| other_task.key != other.key);
+        // The new task of a global service already has its node.
+        let others = state.tasks_of_node(node.key).filter(|task| task.key != other.key && task.key != stored.key);
         let others = others.filter(|other_task| other_task.status.state <= TaskState::Running);
         let (mut cpus, mut memory) = (node.description.nano_cpus, node.description.memory_bytes);
         for other_task in others {
