@@ -67,7 +67,7 @@ impl<'a> Replacement<'a> {
         let Some(first) = mounts.first() else { return Vec::new() };
         let (service, by_hand) = (self.service.name(), self.by_hand);
         if mounts.iter().all(|mount| self.came_with_wrong_image(cx, mount)) {
-            let image = self.running_image(cx);
+            let image = self.image_with(cx, first);
             return Vec::from_iter((!by_hand).then(|| t!(caution_added_volume, service, image, path = first.target)));
         }
         let mut warnings = Vec::new();
@@ -80,9 +80,11 @@ impl<'a> Replacement<'a> {
         warnings
     }
 
-    fn running_image(&self, cx: &Context<'_>) -> String {
-        let running = cx.running(self.service);
-        let image = running.first().map_or(&*self.service.spec.task.image, |(_, container)| &container.image);
+    /// The image of a task that has this mount. During an update, other tasks run another one.
+    fn image_with(&self, cx: &Context<'_>, mount: &DataMount) -> String {
+        let mut running = cx.running(self.service).into_iter().map(|(_, container)| container);
+        let owner = running.find(|container| container.mounts.iter().any(|own| own.target == mount.target));
+        let image = owner.map_or(&*self.service.spec.task.image, |container| &container.image);
         familiar(without_digest(image)).to_owned()
     }
 
