@@ -4,6 +4,7 @@ use super::decode::{Decode as _, Field};
 use super::target::path_of;
 use super::{ApiCall, COMMAND};
 use crate::docker::value::shell_words;
+use crate::swarm::api::distribution::Credentials;
 use crate::swarm::api::{FileKind, FileSpec};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Map, Value};
@@ -30,6 +31,14 @@ impl ApiCall {
     /// Whether a line of a recording makes a call.
     pub(crate) fn is_line(line: &str) -> bool {
         arguments_in(line).is_some()
+    }
+
+    /// A line without the word that says for which registry a call had a login. That word holds no credential.
+    pub(crate) fn without_login_word(line: &str) -> &str {
+        match line.rsplit_once(' ') {
+            Some((call, last)) if Self::is_line(line) && Credentials::from_word(last).is_some() => call,
+            _ => line,
+        }
     }
 
     /// Whether a line makes a call to the endpoints of secrets or configs. It does not read the body.

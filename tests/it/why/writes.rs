@@ -229,6 +229,10 @@ fn a_forced_cluster_names_what_it_lacks_and_how_to_get_it_back() {
             let output = lab.clone().run(&rescue);
             assert!(output.contains("\"Name\": \"billing\""), "{rescue}\n{output}");
         }
+        let mut other = lab.clone();
+        other.run("docker service create -d --name stuck --constraint node.labels.disk==ssd nginx:1.27; wait 20s");
+        let aside = other.session.diagnose("stuck").unwrap();
+        assert!(states(&aside, "answer_fault") && states(&aside, "caution_erases_logs"), "{aside}");
         lab.run("docker service create -d --name billing nginx:1.27");
         assert!(!states(&lab.session.diagnose("").unwrap(), "caution_erases_logs"));
     }

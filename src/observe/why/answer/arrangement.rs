@@ -13,7 +13,7 @@ use crate::observe::why::base::explanation::{Explanation, Line};
 use crate::observe::why::base::finding::{Alternative, Finding, Level, Severity, message_id, shortened, some_of};
 use crate::observe::why::base::partition;
 use crate::observe::why::chain::cluster::election::several_leaders;
-use crate::observe::why::rules::advice::change;
+use crate::observe::why::rules::advice::{caution, change};
 use crate::observe::why::rules::cluster::{forced, membership};
 use crate::observe::why::rules::services::{obstruction, stack};
 use crate::observe::why::trials::forecast::Forecast;
@@ -246,19 +246,28 @@ pub(super) fn also_found(
     let shown = others.len().min(limit);
     let named = Vec::from_iter(others[..shown].iter().chain([first]).flat_map(|finding| &finding.faults));
     let unnamed = cx.faults().iter().filter(|fault| !named.contains(&&fault.id));
-    let faults = Vec::from_iter(unnamed.map(|fault| with_repair(cx, fault)));
+    let mut given = caution::of(cx, first.advice.as_ref(), first.command.as_deref());
+    let faults = Vec::from_iter(unnamed.map(|fault| with_repair(cx, fault, &mut given)));
     let most = shown + faults.len().min(MAX_FAULTS);
     items.splice(shown..shown, faults);
     list(out, items, most);
 }
 
-pub(super) fn with_repair(cx: &Context<'_>, fault: &ActiveFault) -> Text {
+/// A fault, the command that ends it, and those warnings about that command which the answer has not `given` yet.
+pub(super) fn with_repair(cx: &Context<'_>, fault: &ActiveFault, given: &mut Vec<Text>) -> Text {
     let cause = Finding::of_fault(cx, fault).cause;
     // Bringing back a host that was removed would undo a recovery.
     if matches!(fault.id, FaultId::Host(_, host) if membership::removed(cx, cx.world.host(host)).is_some()) {
         return cause;
     }
-    t!(answer_fault, fault = cause, command = fault.repair)
+    let mut parts = vec![t!(answer_fault, fault = cause, command = fault.repair)];
+    for warning in caution::of(cx, None, Some(&fault.repair)) {
+        if !given.contains(&warning) {
+            parts.push(t!(answer_warning, warning));
+            given.push(warning);
+        }
+    }
+    Text::join(parts, " ")
 }
 
 pub(super) fn list(out: &mut Explanation, others: Vec<Text>, limit: usize) {

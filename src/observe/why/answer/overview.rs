@@ -42,7 +42,8 @@ pub(super) fn brief(cx: &Context<'_>, assessment: &Assessment, others: &[Assessm
             }
             let mut harmless = down_nodes(cx, assessment);
             let poor = cx.faults().iter().filter(|fault| fault.kind == FaultKind::Link);
-            harmless.extend(poor.map(|fault| with_repair(cx, fault)));
+            let mut given = Vec::new();
+            harmless.extend(poor.map(|fault| with_repair(cx, fault, &mut given)));
             list(&mut out, harmless, MAX_OTHERS);
         }
         None => out.append(three_parts(cx, nothing_found())),

@@ -114,7 +114,7 @@ impl Recording {
     fn typed_lines(&self, first: usize) -> impl Iterator<Item = (usize, &str)> {
         let inputs = self.inputs.iter().enumerate().skip(first.max(self.lesson_start().unwrap_or(0)));
         inputs.filter_map(|(index, entry)| match &entry.input {
-            Input::Typed { text, .. } => Some((index, &**text)),
+            Input::Typed { text, .. } => Some((index, ApiCall::without_login_word(text))),
             _ => None,
         })
     }

@@ -50,8 +50,10 @@ fn a_service_pulls_with_the_credentials_that_were_sent_for_its_registry() {
     let text = std::fs::read_to_string(server.path("lab.rec")).unwrap();
     let header = BASE64_URL_SAFE.encode(login("").to_string());
     assert!(["deploy-user", "hunter2", &header[..20]].iter().all(|secret| !text.contains(secret)), "{text}");
-    let recording = Recording::parse(&text).unwrap();
-    assert_eq!(Some(Session::replay(&recording).unwrap().session.fingerprint()), recording.fingerprint);
+    assert_replays(&text);
+    // The name of a registry is no credential.
+    let shot = program(&["shot", "lab.rec", "-o", "shot.txt"]).current_dir(&server.folder).output().unwrap();
+    assert!(shot.status.success() && !String::from_utf8_lossy(&shot.stderr).contains("credentials"), "{shot:?}");
 }
 
 #[test]
