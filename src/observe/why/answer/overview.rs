@@ -182,7 +182,8 @@ fn only_looks(cx: &Context<'_>, alternative: &Alternative) -> bool {
 /// The rows of an answer apart from its warnings. The longest language counts, so that all state the same facts.
 fn rows(answer: &Explanation) -> usize {
     let mut answer = answer.clone();
-    answer.lines.retain(|line| !matches!(line, Line::Detail(text) if message_id(text) == id::answer_warning));
+    let is_warning = |text: &Text| message_id(text) == id::answer_warning;
+    answer.lines.retain(|line| !matches!(line, Line::Detail(text) | Line::Note(text) if is_warning(text)));
     let texts = Locale::all().map(|locale| answer.render(locale));
     texts.map(|text| text.lines().map(|line| line.width().div_ceil(WIDTH)).sum()).max().unwrap_or(0)
 }

@@ -38,7 +38,8 @@ impl Step {
         lines.splice(position..position, warnings.into_iter().map(warn));
         lines.extend(label.map(Line::Detail));
         lines.extend(self.command.map(Line::Command));
-        lines.extend(remarks.into_iter().map(warn));
+        // The command stays the last line of its section.
+        lines.extend(remarks.into_iter().map(|warning| Line::Note(t!(answer_warning, warning))));
         lines
     }
 }
