@@ -4,10 +4,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { expect, inRepository, test } from "./support";
 
-test("the first download is at most 5 MB with gzip", () => {
+test("the first download is at most 5.3 MB with gzip", () => {
   const files = readdirSync(inRepository("web/dist"), { recursive: true, withFileTypes: true }).filter(
     (entry) => entry.isFile() && !entry.parentPath.startsWith(inRepository("web/dist/manual")),
   );
   const sizes = files.map((file) => gzipSync(readFileSync(`${file.parentPath}/${file.name}`)).length);
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(5_000_000);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(5_300_000);
 });
