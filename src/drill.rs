@@ -98,6 +98,8 @@ pub struct Drill {
     assumptions: BTreeSet<String>,
     baseline_findings: Vec<findings::Finding>,
     untested: BTreeSet<untested::Untested>,
+    /// The published ports on which no route could be tested, each with its service.
+    untested_ports: BTreeSet<(String, u16)>,
     /// The services that do not converge, each with the cause if its containers show one.
     failed: BTreeMap<String, Option<String>>,
     /// Those of them that share no network with a service that they need.
@@ -184,6 +186,7 @@ impl Drill {
                 (rehearsals, stack, None, baseline)
             }
         };
+        let untested_ports = untested::ports(&baseline.profiles, &baseline.untested);
         let Baseline { experiment, failed, isolated, findings: baseline_findings, untested, .. } = baseline;
         let deployment = (rehearsals.is_empty() || !failed.is_empty()).then_some(experiment);
         let experiments: Vec<Experiment> = deployment.into_iter().chain(rehearsals).collect();
@@ -198,6 +201,7 @@ impl Drill {
             assumptions,
             baseline_findings,
             untested,
+            untested_ports,
             failed,
             isolated,
             unread_configs,

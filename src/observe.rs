@@ -11,6 +11,7 @@ pub(crate) mod events;
 pub(crate) mod faults;
 pub(crate) mod feed;
 mod fields;
+pub(crate) mod guesses;
 pub(crate) mod inspect;
 pub(crate) mod live;
 mod load_summary;

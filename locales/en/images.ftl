@@ -2,6 +2,8 @@
 
 images_unknown = image { $image } is not in the catalogue; it is simulated as a web server on its published ports, or on port 80 (see `swarmlab docs images`)
 images_unknown_exposed = image { $image } is not in the catalogue; it is simulated as a web server on its exposed and published ports
+assume_time_to_listen = an unknown application without a health check is assumed to listen { $time } after it starts; set another time with `image NAME listens_after=TIME`
+assume_needs_database = { $service } is assumed to need { $database }, which its settings name, but its requests do not fail without it; to model that, give its image `calls`
 images_exposed_ports = an unknown server is assumed to listen on the ports that its Dockerfile or stack file exposes; declare others with `image NAME listen=PORT`
 images_tag_not_built = { $image } is assumed not to exist, because you built other tags but not this one; if its registry has it, run `image { $image } ok`
 images_entrypoint_bypassed = the server of { $image } starts without the image's entrypoint script; its data folder is assumed to be initialised

@@ -35,6 +35,7 @@ pub(super) struct Profile {
     pub startup: Duration,
     /// The time from the start of its server until it opens its ports.
     listens_after: Duration,
+    has_guessed_start: bool,
     pub tasks: usize,
     /// It is a proxy that finds only the backends on its node.
     sees_own_node: bool,
@@ -145,7 +146,8 @@ impl Baseline {
             profiles.push(Profile {
                 service,
                 startup: result.recovery.unwrap_or(period),
-                listens_after: container.contents.server.listens_after,
+                listens_after: container.time_to_listen(),
+                has_guessed_start: container.has_guessed_start(),
                 tasks: result.hosts.len(),
                 sees_own_node: container.proxy().is_some_and(Proxy::watches_containers),
                 checks: Vec::new(),
@@ -173,7 +175,7 @@ impl Baseline {
         };
         let checked: Vec<&Service> = baseline.profiles.iter().map(|it| &it.service).chain(&idle).collect();
         let checks = routes::check_deployment(&mut session, &stack.services, &checked);
-        baseline.choose_traffic(cluster, &checks);
+        baseline.choose_traffic(&checks);
         baseline.add_failures(stack, cluster, &checks);
         let is_proxy_down = stack.services.iter().any(|it| it.is_traefik() && baseline.failed.contains_key(&it.name));
         baseline.untested = untested::of_deployment(&baseline.profiles, &checks, &guessed, is_proxy_down);
@@ -196,7 +198,7 @@ impl Baseline {
         self.add_old_statuses(before);
         let checks: Vec<&RouteCheck> = self.profiles.iter().flat_map(|profile| &profile.checks).collect();
         for old in before.profiles.iter().flat_map(|profile| &profile.checks) {
-            if old.is_internal || old.verdict != Verdict::Served {
+            if old.is_internal() || old.verdict != Verdict::Served {
                 continue;
             }
             let proxy = self.profiles.iter().find(|it| it.service.name == old.service);
@@ -208,7 +210,7 @@ impl Baseline {
                     format!("fails requests on {} after the change: {backend} no longer has a route", old.label);
                 let advice = format!("restore the proxy labels of {backend}");
                 self.findings.push(Finding::new("not-serving", &proxy.service, message).with_hint("", advice));
-            } else if checks.iter().all(|new| new.is_internal || new.label != old.label)
+            } else if checks.iter().all(|new| new.is_internal() || new.label != old.label)
                 && !self.failed.contains_key(&old.service)
             {
                 self.untested.insert(Untested::route(Reason::Removed, old));
@@ -234,7 +236,7 @@ impl Baseline {
         for old in before.profiles.iter().flat_map(|profile| &profile.checks) {
             let Some(profile) = self.profiles.iter_mut().find(|it| it.service.name == old.service) else { continue };
             let route_prefix = format!("{} for ", old.label);
-            let is_own_page = old.verdict == Verdict::Served && old.backends.is_empty() && !old.is_internal;
+            let is_own_page = old.verdict == Verdict::Served && old.backends.is_empty() && !old.is_internal();
             if is_own_page
                 && profile.checks.iter().any(|new| new.label.starts_with(&route_prefix))
                 && profile.checks.iter().all(|new| new.label != old.label)
@@ -244,7 +246,7 @@ impl Baseline {
         }
     }
 
-    fn choose_traffic(&mut self, cluster: &Cluster, checks: &[RouteCheck]) {
+    fn choose_traffic(&mut self, checks: &[RouteCheck]) {
         for profile in &mut self.profiles {
             let name = profile.service.name.clone();
             profile.checks = checks.iter().filter(|check| check.service == name).cloned().collect();
@@ -254,7 +256,7 @@ impl Baseline {
             if profile.service.streams.is_empty() && profile.service.has_clients() {
                 self.assumptions.push(format!("service {name} gets no traffic, because no port is known to answer"));
             }
-            if !profile.service.streams.is_empty() && images::starts_late(cluster, &profile.service) {
+            if !profile.service.streams.is_empty() && profile.has_guessed_start {
                 let time = profile.listens_after;
                 self.assumptions.push(format!(
                     "service {name} has no health check in its image, and listens {time} after it starts"

@@ -4,6 +4,7 @@
 //! of a reverse proxy.
 
 use crate::docker::compose::{Project, convert};
+pub(super) use crate::observe::needs::{addresses, port};
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,6 +23,8 @@ pub(super) struct Clients {
     pub has_proxy_labels: bool,
     /// The services whose settings name it.
     pub services: BTreeSet<String>,
+    /// Those of them that name it under `depends_on` or `links`, which Docker does not send to the swarm.
+    pub dependants: BTreeSet<String>,
 }
 
 /// The strings of a value, separated by spaces. The keys of a mapping are left out.
@@ -33,28 +36,6 @@ pub(super) fn flatten(value: &Value) -> String {
         Value::Object(fields) => fields.values().map(flatten).collect::<Vec<_>>().join(" "),
         Value::Null | Value::Bool(_) => String::new(),
     }
-}
-
-fn is_name_character(c: char) -> bool {
-    c.is_ascii_alphanumeric() || "._-".contains(c)
-}
-
-/// Every word that could be a host name, with the port that follows it, as in `db:5432` and `nc -z db 5432`.
-pub(super) fn addresses(text: &str) -> impl Iterator<Item = (&str, Option<u16>)> {
-    let mut pieces = text.split_inclusive(|c| !is_name_character(c)).peekable();
-    std::iter::from_fn(move || {
-        let piece = pieces.next()?;
-        let port = pieces.peek().filter(|_| piece.ends_with([':', ' '])).and_then(|next| port(word(next)));
-        Some((word(piece).trim_start_matches("tasks."), port))
-    })
-}
-
-fn word(piece: &str) -> &str {
-    piece.trim_end_matches(|c| !is_name_character(c))
-}
-
-pub(super) fn port(text: &str) -> Option<u16> {
-    text.trim_end_matches("/tcp").parse().ok().filter(|port| *port != 0)
 }
 
 /// The port of its own container that a health check connects to.
@@ -124,6 +105,14 @@ pub(super) fn of_project<'a>(
         for (key, host) in pairs(service.get("environment")) {
             let port = key.strip_suffix("HOST").and_then(|prefix| service["environment"].get(format!("{prefix}PORT")));
             texts.extend(port.map(|port| (name.as_str(), format!("{host}:{}", flatten(port)))));
+        }
+    }
+    for (client, service) in &project.services {
+        let declared = ["depends_on", "links"].iter().filter_map(|key| service.get(*key)).map(flatten);
+        for text in declared {
+            for owner in addresses(&text).filter_map(|(name, _)| owners.get(name)) {
+                clients.entry((*owner).clone()).and_modify(|server| _ = server.dependants.insert(client.clone()));
+            }
         }
     }
     for (client, text) in &texts {

@@ -13,7 +13,10 @@ const DEFAULT_MANAGERS: usize = 3;
 const DEFAULT_WORKERS: usize = 3;
 const DEFAULT_CPUS: i64 = 4;
 const DEFAULT_MEMORY_GIB: i64 = 8;
-/// No amount of a generated node exceeds this, so that it stays a valid number in nano-CPUs and in bytes.
+/// The largest node that is a plausible guess. A task that needs more has a typing error, or needs `--cluster`.
+const MAX_CPUS: i64 = 32;
+const MAX_MEMORY_GIB: i64 = 96;
+/// No count of tasks or of a generic resource exceeds this.
 const MAX_AMOUNT: i64 = 1 << 20;
 /// Every node adds experiments and makes each of them slower.
 const MAX_NODES: usize = 200;
@@ -184,7 +187,8 @@ struct Size {
 }
 
 impl Size {
-    /// One node can take all tasks at once, so no placement and no lost node makes a guessed size a finding.
+    /// Up to a plausible size, one node can take all tasks at once, so that no placement and no lost node makes the guess a
+    /// finding.
     fn fitting(services: &[&Service]) -> Self {
         let mut nano_cpus = 0_i64;
         let mut bytes = 0_i64;
@@ -206,8 +210,8 @@ impl Size {
         }
         let whole = |amount: i64, unit: i64| ((amount.max(1) - 1) / unit + 1).min(MAX_AMOUNT);
         Self {
-            cpus: whole(nano_cpus.max(highest_cpu_limit), 1_000_000_000).max(DEFAULT_CPUS),
-            memory_gib: whole(bytes, 1 << 30).max(DEFAULT_MEMORY_GIB),
+            cpus: whole(nano_cpus.max(highest_cpu_limit), 1_000_000_000).clamp(DEFAULT_CPUS, MAX_CPUS),
+            memory_gib: whole(bytes, 1 << 30).clamp(DEFAULT_MEMORY_GIB, MAX_MEMORY_GIB),
             generic: generic.iter().map(|(kind, amount)| format!("{kind}={}", whole(*amount, 1))).collect(),
         }
     }

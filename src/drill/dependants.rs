@@ -6,6 +6,7 @@
 
 use super::findings::is_taken_for_cache;
 use super::service::Service;
+use crate::observe::needs;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The dependants of each database that has any. A service that declares its calls to it is measured instead.
@@ -36,10 +37,10 @@ fn is_application(service: &Service) -> bool {
 }
 
 fn can_reach_by_name(caller: &Service, database: &Service) -> bool {
-    let networks = &database.spec.task_template.networks;
-    let mut own_networks = caller.spec.task_template.networks.iter();
-    database.clients.services.contains(&caller.name)
-        && own_networks.any(|own| networks.iter().any(|other| other.target == own.target))
+    let (client, server) = (&caller.spec.task_template, &database.spec.task_template);
+    let shares_network = client.networks.iter().any(|own| server.networks.iter().any(|it| it.target == own.target));
+    needs::names(client, &database.spec.name, server)
+        || (shares_network && database.clients.dependants.contains(&caller.name))
 }
 
 /// Whether a service is not among those that are `down`, but has a route or a declared call that fails with them.

@@ -4,15 +4,12 @@ use super::clients::probed_port;
 use super::cluster::Cluster;
 use super::stack::Service;
 use super::stand_in::Part;
-use crate::engine::Duration;
+use crate::swarm::daemon::image::facts::startup::is_unknown_application;
 use crate::swarm::daemon::image::facts::tags::intended_repository;
 use crate::swarm::daemon::image::schema::Definition;
-use crate::swarm::daemon::image::{Catalogue, Contents, built_in, familiar, repository, tag};
+use crate::swarm::daemon::image::{Catalogue, Contents, familiar, repository, tag};
 use std::collections::{BTreeMap, BTreeSet};
 use toml::{Table, Value};
-
-/// How long an unknown application takes to open its ports. Most take longer, so what fails here fails in practice.
-const TIME_TO_LISTEN: Duration = Duration::from_secs(2);
 
 /// The image of the catalogue of which an unknown one is an edition, as grafana/grafana-oss is.
 pub(super) fn main_edition(catalogue: &Catalogue, image: &str) -> Option<String> {
@@ -29,22 +26,9 @@ fn image(service: &Service) -> &str {
 /// Whether a service runs an application that the catalogue does not describe, whichever keys the user has set.
 fn is_unknown(cluster: &Cluster, service: &Service) -> bool {
     let behaviour = cluster.catalogue.behaviour(image(service));
-    let lacks_ports = behaviour.guesses_ports || built_in::catalogue().behaviour(image(service)).guesses_ports;
+    let lacks_ports = behaviour.guesses_ports && Contents::of(image(service)).servers.is_empty();
     let is_misspelt = !service.is_built && intended_repository(image(service), &cluster.catalogue).is_some();
-    Contents::of(image(service)).servers.is_empty() && lacks_ports && !behaviour.missing && !is_misspelt
-}
-
-/// Whether a probe would run before [`TIME_TO_LISTEN`] is over. Our guess must not make a health check fail.
-fn is_probed_early(service: &Service) -> bool {
-    service.health_check().is_some_and(|check| check.interval < TIME_TO_LISTEN)
-}
-
-/// Whether the time to listen applies to a service. It is irrelevant if the stack has a health check that takes longer.
-pub(super) fn starts_late(cluster: &Cluster, service: &Service) -> bool {
-    // Without a test, the settings tune the image's own health check.
-    is_unknown(cluster, service)
-        && !service.has_health_check()
-        && cluster.catalogue.behaviour(image(service)).healthcheck.is_none()
+    (lacks_ports || is_unknown_application(image(service))) && !behaviour.missing && !is_misspelt
 }
 
 /// Whether its ports are still a guess, although another service with its image declares its own.
@@ -62,7 +46,7 @@ fn listening_ports(service: &Service) -> Vec<u16> {
     service.clients.routed.iter().chain(&service.clients.named).copied().chain(published).chain(probed).collect()
 }
 
-/// The user's tables, with a time to listen and the ports that the stack relies on for each unknown image.
+/// The user's tables, with the ports that the stack relies on for each unknown image.
 pub(super) fn tables(cluster: &Cluster, services: &[Service]) -> Table {
     let mut users: BTreeMap<String, Vec<&Service>> = BTreeMap::new();
     for service in services.iter().filter(|service| is_unknown(cluster, service)) {
@@ -92,9 +76,6 @@ pub(super) fn tables(cluster: &Cluster, services: &[Service]) -> Table {
             table
                 .entry("expose")
                 .or_insert_with(|| ports.into_iter().map(|port: u16| i64::from(port)).collect::<Vec<_>>().into());
-        }
-        if services.iter().any(|it| starts_late(cluster, it)) && !services.iter().any(|it| is_probed_early(it)) {
-            table.entry("listens_after").or_insert_with(|| TIME_TO_LISTEN.to_string().into());
         }
         if !table.is_empty() || intended_repository(&name, &cluster.catalogue).is_some() {
             images.insert(name, table.into());

@@ -60,8 +60,8 @@ pub(super) struct RouteCheck {
     pub label: String,
     /// The container's port.
     pub port: u16,
-    /// It is not published.
-    pub is_internal: bool,
+    /// The port of the nodes, unless it is reached only on an overlay network.
+    pub published: Option<u16>,
     /// The services of the stack to which it is forwarded.
     pub backends: Vec<String>,
     /// How to send it traffic, if the results would mean anything.
@@ -75,6 +75,10 @@ pub(super) struct RouteCheck {
 }
 
 impl RouteCheck {
+    pub fn is_internal(&self) -> bool {
+        self.published.is_none()
+    }
+
     pub fn fails(&self) -> bool {
         matches!(self.verdict, Verdict::Failed { .. })
     }
@@ -90,7 +94,7 @@ impl RouteCheck {
 
     /// Whether the same requests lead to it and to `other`. A published port may pass to another service.
     pub fn has_clients_of(&self, other: &Self) -> bool {
-        self.traffic == other.traffic && (!self.is_internal || self.service == other.service)
+        self.traffic == other.traffic && (!self.is_internal() || self.service == other.service)
     }
 }
 
@@ -105,7 +109,7 @@ pub(super) fn finding(id: &'static str, service: &Service, failing: &[&RouteChec
     };
     let message = format!("fails requests on {}{others}{when}: {}", first.label, cause.trim_end_matches('.'));
     let advice = advice.clone().unwrap_or_else(|| "correct that setting; in a lab, `why` shows the evidence".into());
-    let key = if first.is_internal || !first.backends.is_empty() { "" } else { "ports" };
+    let key = if first.is_internal() || !first.backends.is_empty() { "" } else { "ports" };
     Some(Finding::new(id, service, message).with_hint(key, advice))
 }
 
@@ -144,8 +148,7 @@ pub(super) fn check_settled(session: &mut Session, stack: &[Service], services: 
         if polls == LASTING_POLLS || !checks.iter().any(|check| check.fails() || check.is_refused) {
             return checks;
         }
-        let is_warming_up = world.running_containers().any(|(_, container)| container.is_warming_up(world.now()));
-        if !is_warming_up || world.now() > limit || session.broken().is_some() {
+        if !world.is_warming_up() || world.now() > limit || session.broken().is_some() {
             polls += 1;
         }
         await_poll(session);
@@ -201,7 +204,7 @@ impl Case<'_> {
             service: self.service.name.clone(),
             label,
             port: target.port,
-            is_internal: published.is_none(),
+            published: *published,
             backends: self.backends.iter().map(|backend| backend.name.clone()).collect(),
             traffic: if is_meaningful { self.traffic() } else { None },
             expectations: statuses.iter().map(|status| (*status >= FIRST_ERROR_STATUS).then_some(*status)).collect(),

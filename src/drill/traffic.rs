@@ -59,7 +59,7 @@ impl Service {
 /// The routes to measure in an ordinary drill, the best first.
 pub(super) fn rank(checks: &[RouteCheck]) -> Vec<&RouteCheck> {
     let mut usable: Vec<_> = checks.iter().filter(|check| check.traffic.is_some()).collect();
-    usable.sort_by_key(|check| (check.is_internal, check.fails(), !check.reaches_backend()));
+    usable.sort_by_key(|check| (check.is_internal(), check.fails(), !check.reaches_backend()));
     // One broken route does not make a proxy unavailable.
     if usable.first().is_some_and(|best| !best.fails()) {
         usable.retain(|check| !check.fails());
@@ -71,6 +71,6 @@ pub(super) fn rank(checks: &[RouteCheck]) -> Vec<&RouteCheck> {
 pub(super) fn rank_for_change<'a>(checks: &'a [RouteCheck], old: &[&RouteCheck]) -> Vec<&'a RouteCheck> {
     let used = old.iter().filter(|old| old.traffic.is_some() && !old.fails());
     let mut kept: Vec<_> = checks.iter().filter(|new| used.clone().any(|old| old.has_clients_of(new))).collect();
-    kept.sort_by_key(|check| (check.is_internal, !check.fails(), !check.reaches_backend()));
+    kept.sort_by_key(|check| (check.is_internal(), !check.fails(), !check.reaches_backend()));
     kept
 }

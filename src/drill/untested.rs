@@ -109,7 +109,7 @@ pub(super) fn of_deployment(
         if let Verdict::Untested(reason) = check.verdict {
             untested.insert(Untested::route(reason, check));
         }
-        if matches!(check.verdict, Verdict::Served) && !check.is_internal && check.traffic.is_none() {
+        if matches!(check.verdict, Verdict::Served) && !check.is_internal() && check.traffic.is_none() {
             untested.insert(Untested::route(Reason::Spelling, check));
         }
         if check.has_mixed_statuses() {
@@ -130,4 +130,22 @@ pub(super) fn of_deployment(
         }
     }
     untested
+}
+
+/// The published ports on which no route could be tested, each with its service. A proxy whose configuration is unknown
+/// may answer, but that is not what its clients get.
+pub(super) fn ports(profiles: &[Profile], all: &BTreeSet<Untested>) -> BTreeSet<(String, u16)> {
+    let (mut untested, mut tested) = (BTreeSet::new(), BTreeSet::new());
+    for check in profiles.iter().flat_map(|profile| &profile.checks) {
+        let whole = Untested { reason: Reason::Configuration, service: check.service.clone(), route: None };
+        let is_untested = match check.verdict {
+            Verdict::Served => !check.reaches_backend() && all.contains(&whole),
+            // A service without replicas is closed on purpose.
+            Verdict::Untested(reason) => reason != Reason::NoReplicas,
+            Verdict::Failed { .. } => false,
+        };
+        let ports = if is_untested { &mut untested } else { &mut tested };
+        ports.extend(check.published.map(|port| (check.service.clone(), port)));
+    }
+    &untested - &tested
 }

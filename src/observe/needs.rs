@@ -1,6 +1,7 @@
 //! Which services a service needs, according to its variables. The lab does not run an application's code, so no request
 //! shows that.
 
+use crate::swarm::api::TaskSpec;
 use crate::swarm::object::{Id, Mode, NetworkKey, Service, ServiceKey};
 use crate::swarm::store::{State, Table};
 use crate::swarm::world::World;
@@ -174,4 +175,37 @@ fn is_named(service: &Service, aliases: &[String], host: &str) -> bool {
 fn resolves(client: &Service, host: &str, peer: &Service) -> bool {
     let mut networks = peer.spec.task.uses.networks.iter().zip(&peer.spec.task.api.networks);
     networks.any(|(key, own)| client.spec.task.uses.networks.contains(key) && is_named(peer, &own.aliases, host))
+}
+
+/// Whether the variables, the command or the health check of a service name another one, on a network that both are on.
+/// Scenarios, labs and drills then assume that it needs that one, if that is a database.
+pub(crate) fn names(client: &TaskSpec, name: &str, server: &TaskSpec) -> bool {
+    let shared = server.networks.iter().filter(|own| client.networks.iter().any(|other| other.target == own.target));
+    let known = Vec::from_iter(shared.flat_map(|network| network.aliases.iter().map(String::as_str).chain([name])));
+    let spec = &client.container_spec;
+    let values = spec.env.iter().filter_map(|variable| Some(variable.split_once('=')?.1));
+    let words = spec.command.iter().chain(&spec.args).chain(spec.healthcheck.iter().flat_map(|check| &check.test));
+    values.chain(words.map(String::as_str)).flat_map(addresses).any(|(host, _)| known.contains(&host))
+}
+
+fn is_name_character(c: char) -> bool {
+    c.is_ascii_alphanumeric() || "._-".contains(c)
+}
+
+/// Every word that could be a host name, with the port that follows it, as in `db:5432` and `nc -z db 5432`.
+pub(crate) fn addresses(text: &str) -> impl Iterator<Item = (&str, Option<u16>)> {
+    let mut pieces = text.split_inclusive(|c| !is_name_character(c)).peekable();
+    std::iter::from_fn(move || {
+        let piece = pieces.next()?;
+        let port = pieces.peek().filter(|_| piece.ends_with([':', ' '])).and_then(|next| port(word(next)));
+        Some((word(piece).trim_start_matches("tasks."), port))
+    })
+}
+
+fn word(piece: &str) -> &str {
+    piece.trim_end_matches(|c| !is_name_character(c))
+}
+
+pub(crate) fn port(text: &str) -> Option<u16> {
+    text.trim_end_matches("/tcp").parse().ok().filter(|port| *port != 0)
 }

@@ -155,8 +155,17 @@ impl Session {
     /// `wait until` could otherwise outlast the inputs that follow it.
     fn convert(recording: &Recording) -> Result<Self, ReplayError> {
         // Most model changes do not affect a given recording, so event numbers are tried before times.
-        let exactly = |recording| Self::replay_exactly(recording, Observed::Steps, &mut Self::discard_output);
-        let exact = exactly(recording);
+        let exactly =
+            |recording: &Recording| Self::replay_exactly(recording, Observed::Steps, &mut Self::discard_output);
+        let mut exact = exactly(recording);
+        // A request that an application answered at once would now be refused, and what depends on it would be lost.
+        let mut answering_at_once = None;
+        if exact.is_err() && !Rules::of_model(&recording.model).applications_listen_late {
+            let marked = EarlierModel::Without(Model::V1_14).mark(recording, false);
+            exact = exactly(&marked);
+            answering_at_once = exact.is_ok().then_some(marked);
+        }
+        let recording = answering_at_once.as_ref().unwrap_or(recording);
         let has_no_failure = exact.as_ref().is_ok_and(|session| session.world.requests().failed == 0);
         let current = exact.or_else(|_| pacer::replay(recording));
         if has_no_failure || Rules::of_model(&recording.model).client_errors_fail {

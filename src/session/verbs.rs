@@ -432,7 +432,7 @@ impl Session {
         self.inject(id, Fault::Image { reference: image.to_owned(), behaviour, before }, text)?;
         for (key, value) in server_keys {
             Arc::make_mut(&mut self.world.env.catalogue).edit_server(image, |server| match key.as_str() {
-                "listens_after" => server.listens_after = value.parse().unwrap_or_default(),
+                "listens_after" => server.listens_after = value.parse().ok(),
                 _ => _ = server.cpu.set(key, value),
             });
         }

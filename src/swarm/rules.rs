@@ -259,5 +259,7 @@ rules! {
         checks_read_withheld_files,
         /// `why` finishes a release that only its own settings or earlier tasks block, instead of advising a rollback.
         why_finishes_releases,
+        /// An unknown application without a health check opens its ports some time after its start.
+        applications_listen_late,
     }
 }

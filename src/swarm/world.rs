@@ -349,6 +349,11 @@ impl World {
         })
     }
 
+    /// Whether some server has yet to open its ports.
+    pub(crate) fn is_warming_up(&self) -> bool {
+        self.running_containers().any(|(_, container)| container.is_warming_up(self.now()))
+    }
+
     /// Returns the host with this ID.
     pub fn host(&self, host: HostId) -> &Host {
         &self.hosts[host.index()]

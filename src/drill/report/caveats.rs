@@ -154,15 +154,20 @@ impl Report<'_> {
             (false, true) => ("The number of workers is a guess", GIVE_CLUSTER),
             (true, true) => ("The cluster is a guess", GIVE_CLUSTER_OR_HOST),
         };
-        // Without that node, a start-first update would be stuck.
+        let spares = listing(" It has a spare node for the start-first updates of", self.spare_node_users(), "");
+        Some(format!("{guess}.{}{} {advice}", spares.unwrap_or_default(), pins.unwrap_or_default()))
+    }
+
+    /// The services whose start-first updates would be stuck without a node that the drill has only guessed.
+    pub(super) fn spare_node_users(&self) -> Vec<&str> {
+        let cluster = &self.drill.cluster;
         let has_spare = |service: &&Service| {
             let nodes = cluster.hosts.iter().filter(|host| is_eligible(host, service)).count();
             let room = service.tasks_per_node().map(|limit| limit.saturating_mul(nodes));
             service.starts_first() && service.replicas().is_some_and(|replicas| replicas > 1 && room > Some(replicas))
         };
-        let spares = services.iter().filter(has_spare).map(|service| &service.name);
-        let spares = listing(" It has a spare node for the start-first updates of", spares, "");
-        Some(format!("{guess}.{}{} {advice}", spares.unwrap_or_default(), pins.unwrap_or_default()))
+        let services = self.drill.stack.services.iter().filter(|_| cluster.guesses_managers || cluster.guesses_workers);
+        services.filter(has_spare).map(|service| service.name.as_str()).collect()
     }
 
     /// Where a guess stands between the stack and a data finding.

@@ -4,6 +4,7 @@ use super::results::Effect;
 use super::text::{clause, listed, opening_clause};
 use super::verdict::Status;
 use super::{Report, counted};
+use crate::drill::experiment::Kind;
 use crate::drill::findings::{Finding, Impact};
 
 /// The most rules whose findings are stated.
@@ -57,11 +58,31 @@ impl Report<'_> {
             (0, warnings) => counted(warnings, "warning"),
             (errors, warnings) => format!("{} and {}", counted(errors, "error"), counted(warnings, "warning")),
         };
-        let status = self.status().word();
-        match self.ignored().len() {
-            0 => format!("{status} with {counts}"),
-            ignored => format!("{status} with {counts} ({ignored} ignored)"),
+        let status = self.status();
+        let part = self.part().filter(|_| status == Status::Passed).map(|part| format!(" the part {part}"));
+        let mut result = format!("{}{} with {counts}", status.word(), part.unwrap_or_default());
+        if let ignored @ 1.. = self.ignored().len() {
+            result += &format!(" ({ignored} ignored)");
         }
+        if status != Status::Failed {
+            result.extend(self.conditions());
+        }
+        result
+    }
+
+    /// The kinds of experiment that have run, unless those are all.
+    fn part(&self) -> Option<String> {
+        let kinds = self.experiments.values().filter(|kind| **kind != Kind::Deploy).map(|kind| kind.name());
+        listed(kinds).filter(|_| self.drill.is_selection())
+    }
+
+    /// What a verdict without errors rests on, as clauses.
+    fn conditions(&self) -> impl Iterator<Item = String> {
+        let ports =
+            Vec::from_iter(self.drill.untested_ports.iter().map(|(name, port)| format!("port {port} of {name}")));
+        let untested = listed(ports.iter().map(String::as_str)).map(|ports| format!(", but could not test {ports}"));
+        let spare = listed(self.spare_node_users()).map(|names| format!(", given a spare node for {names}"));
+        spare.into_iter().chain(untested)
     }
 
     /// The most harmful group, and the next ones unless they are only hardening. Those that fail the drill come first.

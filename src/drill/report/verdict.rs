@@ -9,7 +9,8 @@ use crate::drill::untested::{Reason, Untested};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Status {
     Passed,
-    /// Nothing fails the drill, but it has found lost data or a lasting outage, as when the user accepts those.
+    /// Nothing fails the drill, but it has found lost data or a lasting outage, as when the user accepts those, or it could
+    /// not test a published port.
     Completed,
     Failed,
 }
@@ -43,10 +44,11 @@ impl Report<'_> {
         let is_harmed = findings.iter().any(|entry| entry.impact() == Impact::Outage)
             || self.entries.iter().any(|entry| entry.impact() == Impact::Data)
             || self.lasting_outages().next().is_some();
-        if is_harmed { Status::Completed } else { Status::Passed }
+        if is_harmed || !self.drill.untested_ports.is_empty() { Status::Completed } else { Status::Passed }
     }
 
-    /// Whether the drill has found no lost data, no lasting outage and nothing else that fails it.
+    /// Whether the drill has tested every published port, and found no lost data, no lasting outage and nothing else that
+    /// fails it.
     pub fn passed(&self) -> bool {
         self.status() == Status::Passed
     }

@@ -22,6 +22,7 @@ use crate::i18n::{MessageId, Text, id, t};
 use crate::net::Quality;
 use crate::observe::why::base::advice::{Advice, Effect};
 use crate::observe::why::rules::advice::caution;
+use crate::swarm::daemon::Container;
 use crate::swarm::object::Service;
 use crate::swarm::world::quorum::Quorum;
 use crate::swarm::world::swarms::Swarm;
@@ -250,6 +251,7 @@ impl Assessment {
         }
         entries.extend(statuses.iter().filter_map(|status| over_poor_link(cx, status)));
         entries.extend(statuses.iter().filter_map(|status| guessed_path(cx, status)));
+        entries.extend(statuses.iter().filter_map(|status| not_listening_yet(cx, status)));
         let level = entries.iter().map(|entry| entry.level).max().unwrap_or(Level::Healthy);
         let worst = entries
             .iter()
@@ -432,6 +434,23 @@ fn over_poor_link(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
         None => finding.after(t!(cause_requests_slow, service = status.name)).rated(Severity::Warning),
     };
     Some(Entry::new(&status.name, Topic::Request, finding))
+}
+
+/// Swarm sends requests to a task that runs, but has yet to open its ports.
+fn not_listening_yet(cx: &Context<'_>, status: &ServiceStatus) -> Option<Entry> {
+    if !status.has_clients || status.serving <= Serving::All || !cx.world.env.rules.applications_listen_late {
+        return None;
+    }
+    let mut running = cx.running(cx.service(&status.name)?).into_iter().map(|(_, container)| container);
+    let is_early =
+        |it: &&Container| it.health.is_none() && it.runtime.data.is_none() && it.is_warming_up(cx.world.now());
+    let container = running.find(is_early)?;
+    let time = container.time_to_listen();
+    let finding = Finding::note(t!(cause_not_listening_yet, task = container.task()?.name()))
+        .fact(container.has_guessed_start().then(|| t!(evidence_time_to_listen, time)))
+        .harms(Level::Changing)
+        .advise(Advice::question(t!(next_wait)));
+    Some(Entry::new(&status.name, Topic::Service(None), finding.run(format!("wait {time}"))))
 }
 
 /// A service has answered a path that may not be its clients' with an error.

@@ -6,6 +6,7 @@
 use crate::engine::Duration;
 use crate::engine::limits::{MAX_DURATION, MAX_REQUESTS_IN_FLIGHT};
 use crate::i18n::{Text, t};
+use crate::observe::guesses;
 use crate::observe::reach;
 use crate::session::shell::NETWORK_CLIENTS;
 use crate::session::shell::amount::Rate;
@@ -127,6 +128,10 @@ impl Session {
             ..HttpRequest::for_host(header, port, None)
         };
         let number = self.world.start_load(parameters, &targets, Some(id.0), client);
+        // A script may start thousands of loads.
+        if self.world.env.requests().loads_started.is_power_of_two() {
+            guesses::about_applications(&self.world).into_iter().for_each(|guess| self.world.env.assume(guess));
+        }
         if let Some(load) = self.world.env.requests.loads.get_mut(&number) {
             (load.request, load.name) = (Arc::new(sent.as_probe()), source.map(|_| hosts.into()));
             (load.retries, load.is_background) = (Retries::new(options.retries, options.backoff), options.background);

@@ -99,6 +99,8 @@ pub enum EngineTimer {
     Exec(u32) = 11,
     /// The `until` time of an event stream has been reached.
     EventsOver = 13,
+    /// A server that needs time to listen opens its ports.
+    Listening = 14,
 }
 
 /// An agent operation that awaits its outcome.
@@ -339,6 +341,8 @@ impl Engine {
             EngineTimer::Writes(id) => self.on_output_timer(id, cx, out),
             // The host handles these, because they depend on state outside the engine.
             EngineTimer::Exec(_) | EngineTimer::EventsOver => {}
+            // The ports follow from the time. The event makes observers look again.
+            EngineTimer::Listening => {}
         }
     }
 

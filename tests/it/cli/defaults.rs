@@ -60,7 +60,9 @@ fn a_single_replica_does_not_survive_every_seed() {
     let sandbox = fixtures("ties");
     let (status, json) = report(&sandbox, "sweep ties.toml --seeds 1..12");
     assert_eq!((status, &json["ties"]), (1, &"shuffled".into()));
-    assert_eq!(report(&sandbox, "sweep ties.toml --seeds 1..12 --set ties=natural").0, 0);
+    // The fixed order never puts the replica on the victim.
+    let (_, natural) = report(&sandbox, "sweep ties.toml --seeds 1..12 --set ties=natural");
+    assert_eq!((&natural["verdicts"]["held"], &natural["warnings"][0]["kind"]), (&12.into(), &"untested_check".into()));
 
     // Each seed is the same run in `run` and in `play`.
     for trial in json["seeds"].as_array().unwrap() {

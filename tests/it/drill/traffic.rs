@@ -105,7 +105,7 @@ fn a_proxy_gets_traffic_on_one_of_its_routes() {
     assert!(drill("api").files()["update.toml"].contains(":80/api/"));
     let other_stack = run(&drill("billing:8080"), "update");
     assert!(
-        other_stack["passed"] == true && other_stack["assumptions"].to_string().contains("stand-in"),
+        other_stack["status"] == "completed" && other_stack["assumptions"].to_string().contains("stand-in"),
         "{other_stack:#}"
     );
 }

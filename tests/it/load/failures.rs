@@ -34,7 +34,7 @@ fn a_crash_resets_the_requests_at_once() {
 #[test]
 fn a_restarted_container_starts_with_an_empty_queue() {
     let mut lab = Lab::new(1, 0);
-    run(&mut lab, "image app cpu=2s concurrency=1\ndocker run -d -p 80:80 app");
+    run(&mut lab, "image app listens_after=0s cpu=2s concurrency=1\ndocker run -d -p 80:80 app");
     let mut lab = halfway(lab, "m1");
     run(&mut lab, &format!("docker restart {CONTAINER}"));
     let stats = load(&mut lab, "m1 rate=1/s for=1s");

@@ -10,10 +10,15 @@ mod traffic;
 use swarmlab::Lab;
 use swarmlab::internals::swarm::world::load::RequestStats;
 
-/// One manager with four cores, and a service `web` on port 80 whose image has these keys.
+/// One manager with four cores, and a service `web` on port 80 whose image listens at once and has these keys.
 fn serving(keys: &str, flags: &str) -> Lab {
     let mut lab = Lab::new(1, 0);
-    run(&mut lab, &format!("image app {keys}\ndocker service create -q --name web -p 80:80 {flags} app\nwait 2s"));
+    run(
+        &mut lab,
+        &format!(
+            "image app listens_after=0s {keys}\ndocker service create -q --name web -p 80:80 {flags} app\nwait 2s"
+        ),
+    );
     lab
 }
 

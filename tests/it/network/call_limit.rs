@@ -6,7 +6,7 @@ use swarmlab::Lab;
 fn after_recursion(calls: usize) -> Lab {
     let mut lab = Lab::new(1, 0);
     lab.run(&format!(
-        "image app:1 calls={} answers_after=0s
+        "image app:1 calls={} answers_after=0s listens_after=0s
         docker network create -d overlay back
         docker service create -d --name app --network back -p 80:80 app:1; wait 10s",
         vec!["http://app/"; calls].join(",")

@@ -11,7 +11,7 @@ use swarmlab::internals::observe::why::{Explanation, Fact};
 
 const DELAYS: [&str; 6] = ["5s", "15s", "30s", "1m", "3m", "10m"];
 const MAX_ROWS: usize = 12;
-const SETUP: &str = "image crash exits=1 after=2s; image late exits=1 after=20s
+const SETUP: &str = "image crash exits=1 after=2s listens_after=0s; image late exits=1 after=20s listens_after=0s
     docker service create -q --name web --replicas 4 -p 8080:80 nginx:1.25";
 
 const KILL: &str = "kill $HOST";

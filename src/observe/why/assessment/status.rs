@@ -9,7 +9,7 @@ use crate::observe::why::rules::tasks::failure;
 use crate::swarm::daemon::engine::Container;
 use crate::swarm::daemon::health::HealthStatus;
 use crate::swarm::network::record::Endpoint;
-use crate::swarm::object::{Mode, Service, TaskState};
+use crate::swarm::object::{Mode, Service, Task, TaskState};
 use crate::swarm::requests::activity::Ending;
 use crate::swarm::store::State;
 use crate::swarm::world::Probe;
@@ -177,11 +177,14 @@ fn is_idle(cx: &Context<'_>, state: &State, service: &Service) -> bool {
     has_completed && tasks().all(|task| task.desired > TaskState::Running)
 }
 
-/// Whether no task of a service has run or failed yet, and one is on its way.
+/// Whether no task of a service has served or failed yet, and one is on its way.
 fn is_starting(cx: &Context<'_>, state: &State, service: &Service) -> bool {
     let tasks = || state.tasks_of_service(service.key);
     let is_new = tasks().next().is_none() && matches!(service.spec.mode, Mode::Replicated { replicas: 1.. });
+    let is_opening_ports = |task: &Task| {
+        cx.container_of(task).is_some_and(|it| it.runs() && it.is_warming_up(cx.world.now()) && it.has_guessed_start())
+    };
     cx.leader.is_some()
-        && tasks().all(|task| task.status.state < TaskState::Running)
+        && tasks().all(|task| task.status.state < TaskState::Running || is_opening_ports(task))
         && (is_new || tasks().any(|task| task.status.err.is_none() && task.desired == TaskState::Running))
 }

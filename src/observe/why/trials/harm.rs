@@ -1,5 +1,6 @@
 //! What a trial is judged by: the two verdicts, the services' tasks, the user's requests and the data in volumes.
 
+use crate::engine::Duration;
 use crate::net::HostId;
 use crate::observe::storage::{DataMount, Scope};
 use crate::observe::why::assessment::part::{Part, Parts};
@@ -13,8 +14,9 @@ use crate::observe::why::rules::commands::command;
 use crate::observe::why::rules::networking::{ports, proxy};
 use crate::observe::why::rules::requests::clients::external_requests;
 use crate::observe::why::rules::services::{replicas, service};
-use crate::swarm::object::{Mode, Service};
-use crate::swarm::world::{Probe, ProbeResult, Prober};
+use crate::swarm::daemon::Container;
+use crate::swarm::object::{Mode, Service, Task, TaskState, TaskStatus};
+use crate::swarm::world::{DaemonState, Probe, ProbeResult, Prober};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -108,6 +110,7 @@ impl Expected {
                 _ if status.restarts.is_some() && !has_earlier_tasks(cx, &status.name) => TOTAL,
                 Serving::Partly => 2,
                 _ if status.restarts.is_some() || proxy::routes_at_random(cx, &status.name) => 2,
+                _ if status.has_clients && will_refuse_requests(cx, &status.name) => 2,
                 Serving::Slowly => 1,
                 Serving::Running | Serving::All => 0,
             };
@@ -178,6 +181,19 @@ fn is_given_up(cx: &Context<'_>, statuses: &[ServiceStatus], part: &Part) -> boo
 fn has_earlier_tasks(cx: &Context<'_>, name: &str) -> bool {
     let Some(service) = cx.service(name) else { return false };
     cx.running(service).iter().any(|(_, container)| *container.spec() != service.spec.task.api.container_spec)
+}
+
+/// Whether a task is on its way that will get requests before it listens. That is too short for a survey to see.
+fn will_refuse_requests(cx: &Context<'_>, name: &str) -> bool {
+    let Some(service) = cx.service(name) else { return false };
+    let is_on_its_way = |task: &Task| {
+        let TaskStatus { state, err, .. } = &task.status;
+        (TaskState::Assigned..TaskState::Running).contains(state) && err.is_none() && task.desired <= TaskState::Running
+    };
+    let is_late = |container: &Container| container.health.is_none() && container.time_to_listen() > Duration::ZERO;
+    let mut reachable =
+        cx.tasks(service).filter(|task| cx.host_of(task).is_some_and(|host| host.daemon == DaemonState::Running));
+    reachable.any(is_on_its_way) && cx.running(service).first().is_some_and(|(_, container)| is_late(container))
 }
 
 fn has_task_trouble(cx: &Context<'_>, status: &ServiceStatus) -> bool {

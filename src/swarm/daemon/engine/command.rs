@@ -48,6 +48,8 @@ pub(crate) struct Runtime {
     pub(super) paused_for: Duration,
     /// The server is a program that the catalogue does not describe.
     pub assumed_server: bool,
+    /// [`Rules::applications_listen_late`](crate::swarm::rules::Rules::applications_listen_late) held at its start.
+    pub may_listen_late: bool,
     /// Why the image's server has exited at its start.
     pub refusal: Option<super::Refusal>,
     pub(super) handlers: Option<super::signals::Handlers>,
@@ -155,6 +157,7 @@ impl Engine {
         let mut runtime = Runtime {
             input: container.runtime.input.take(),
             installed: container.runtime.installed,
+            may_listen_late: self.rules.applications_listen_late,
             ..Runtime::default()
         };
         match &launch {
@@ -224,6 +227,7 @@ impl Engine {
             }
             self.reschedule_exit(id, None, cx, out);
             self.start_server(id, &argv, cx, out);
+            self.arm_listen_timer(id, cx, out);
             self.record_service(id, cx.now);
         }
         if progress.server_stopped {

@@ -357,14 +357,6 @@ impl Container {
         self.runs() && (is_opened || (self.program.own && self.server_opens(port)))
     }
 
-    /// Whether its server has started, but has not yet opened the ports that [`Self::listens`] reports.
-    pub(crate) fn is_warming_up(&self, now: Time) -> bool {
-        let started = self.runtime.serving_since.or(self.started_at);
-        let is_early = started.is_some_and(|at| now < at.saturating_add(self.contents.server.listens_after));
-        self.program.own
-            && (is_early || self.runtime.data.as_ref().is_some_and(|data| data.phase != super::DataPhase::Open))
-    }
-
     /// Whether the image's server speaks HTTP on a port. A database's or queue's secondary ports often serve a web interface.
     pub(crate) fn speaks_http_on(&self, port: u16) -> bool {
         self.contents.speaks_http() || self.ports.as_deref().unwrap_or(&self.behaviour.listen).first() != Some(&port)

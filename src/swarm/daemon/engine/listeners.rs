@@ -3,7 +3,8 @@
 //! Source: networking.md §5.5.
 
 use super::networking::bound_ports;
-use super::{Container, Engine, EngineContext, EngineOutbox};
+use super::{Container, Engine, EngineContext, EngineOutbox, EngineTimer};
+use crate::engine::Duration;
 use crate::swarm::daemon::exec::programs::basename;
 use crate::swarm::object::{ContainerId, Protocol};
 use crate::swarm::proxy::LoadError;
@@ -47,6 +48,14 @@ impl Engine {
             format!("{}: bind: Address already in use", argv.first().map_or("", |program| basename(program)))
         };
         self.server_load_failed(id, LoadError::Fatal(message.into()), true, cx, out);
+    }
+
+    /// Schedules the moment at which a server that has just started opens its ports, unless it does so at once.
+    pub(super) fn arm_listen_timer(&self, id: ContainerId, cx: &EngineContext<'_>, out: &mut EngineOutbox) {
+        let server = self.containers.get(&id).filter(|it| it.runtime.may_listen_late && it.program.own);
+        if let Some(delay) = server.map(Container::time_to_listen).filter(|delay| *delay > Duration::ZERO) {
+            out.timers.push((cx.now.saturating_add(delay), EngineTimer::Listening));
+        }
     }
 
     /// Whether `container` is on the host's network, where another container listens on the TCP port or publishes it.

@@ -101,6 +101,7 @@ impl Engine {
         self.arm_exit_timer(id, out);
         self.begin_main(id, cx, out);
         self.begin_health(id, cx, out);
+        self.arm_listen_timer(id, cx, out);
         self.record_service(id, cx.now);
         self.complete_start(id, out);
         self.reply_to_clients(id, Ok(Response::Done), out);

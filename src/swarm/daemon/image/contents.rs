@@ -77,8 +77,8 @@ pub(crate) struct Contents {
 /// Facts about an image's server. Unlike the other keys, these add to the built-in contents instead of replacing them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ServerTraits {
-    /// Time from its start until it accepts connections.
-    pub listens_after: Duration,
+    /// Time from its start until it accepts connections, if the user has stated it.
+    pub listens_after: Option<Duration>,
     /// Ports that it opens in addition to the described or guessed ones.
     pub expose: Option<Vec<u16>>,
     /// The least memory that it starts with, in bytes.

@@ -5,6 +5,7 @@
 pub(crate) mod command;
 pub(crate) mod data;
 pub(crate) mod ports;
+pub(crate) mod startup;
 pub(crate) mod tags;
 pub(crate) mod version;
 

@@ -231,7 +231,7 @@ impl Contents {
             ("tags", Field::Words(&mut self.tags)),
             ("versions", Field::Words(&mut self.versions)),
             ("version_variable", Field::Text(&mut self.version_variable)),
-            ("listens_after", Field::Duration(&mut self.server.listens_after)),
+            ("listens_after", Field::OptionalDuration(&mut self.server.listens_after)),
             ("expose", Field::Ports(&mut self.server.expose)),
             ("min_memory", Field::Size(&mut self.server.min_memory)),
             ("stateful", Field::Flag(&mut self.server.stateful)),

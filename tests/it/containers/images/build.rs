@@ -99,6 +99,6 @@ fn compose_merges_files_and_reads_dot_env() {
 fn a_program_from_a_skipped_compilation_is_assumed_to_serve() {
     let lab = &mut Lab::new(1, 0);
     build(lab, "FROM golang\nRUN go build\nFROM scratch\nCOPY --from=0 /go/app /app\nENTRYPOINT [\"/app\"]", "");
-    prints(lab, "docker run -d -p 80:8080 app; curl -s 127.0.0.1", "app from");
+    prints(lab, "docker run -d -p 80:8080 app; wait 2s; curl -s 127.0.0.1", "app from");
     assert!(lab.assumptions().iter().any(|text| text.contains("/go/app")));
 }

@@ -149,7 +149,8 @@ fn closed_port(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
 pub(super) fn early_traffic(cx: &Context<'_>, attempt: &Attempt<'_>) -> Option<Finding> {
     let (container, port) = (server(cx, attempt)?, refused_port(attempt)?);
     let service = cx.owner(container).filter(|_| container.health.is_none() && container.listens(u32::from(port)))?;
-    let finding = Finding::note(t!(cause_traffic_before_ready, service = service.name(), port));
+    let guess = container.has_guessed_start().then(|| t!(evidence_time_to_listen, time = container.time_to_listen()));
+    let finding = Finding::note(t!(cause_traffic_before_ready, service = service.name(), port)).fact(guess);
     Some(finding.advise(Advice::edit(t!(next_add_health_check), [service])).run(cx.inspect(service)))
 }
 

@@ -210,7 +210,7 @@ pub(super) fn was_stopped_from_outside(cx: &Context<'_>, container: &Container) 
     is_signalled || was_asked || history.faults().iter().any(stops_host)
 }
 
-pub(super) fn is_unhealthy(container: &Container) -> bool {
+pub(in crate::observe::why) fn is_unhealthy(container: &Container) -> bool {
     container
         .health
         .as_ref()

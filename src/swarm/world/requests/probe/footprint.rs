@@ -116,10 +116,7 @@ fn is_lasting(world: &World, trace: &RequestTrace) -> bool {
     match trace.outcome {
         _ if trace.tries.len() > 1 => false,
         Some(Outcome::Answered(_) | Outcome::NoName | Outcome::NoRoute | Outcome::Unreachable) => true,
-        Some(Outcome::Refused) => {
-            let mut containers = world.hosts().iter().flat_map(|host| host.engine.containers.values());
-            !containers.any(|container| container.runs() && container.is_warming_up(world.now()))
-        }
+        Some(Outcome::Refused) => !world.is_warming_up(),
         _ => false,
     }
 }
