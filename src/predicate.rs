@@ -39,6 +39,7 @@ mod select;
 mod spread;
 mod subjects;
 mod syntax;
+mod topics;
 mod traffic;
 mod types;
 mod vacuity;
@@ -65,6 +66,7 @@ pub(crate) use lint::fixed_values;
 pub(crate) use lint::{Mistake, NameKind, TextTest};
 pub(crate) use outcome::{Arrival, ReleaseFailure};
 pub use syntax::documentation;
+pub(crate) use topics::Topics;
 pub use watch::Watcher;
 pub(crate) use watch::{ClauseWatcher, Quantity};
 
@@ -185,7 +187,7 @@ impl Condition {
 
     /// The condition for a period that begins with the state `start`. `None` unless it has an unresolved `before`.
     pub(crate) fn beginning_with(&self, start: &dyn View) -> Option<Self> {
-        if !groups::contains(&self.tree, &|kind| matches!(kind, syntax::Kind::Before(_))) {
+        if self.is_timeless() {
             return None;
         }
         Some(Self::new(&self.source, check::before::resolved(&self.source, start)?))

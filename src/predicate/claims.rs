@@ -15,6 +15,20 @@ pub(crate) enum Claim {
     Traffic { step: Option<Text>, field: Text },
 }
 
+impl Claim {
+    /// Whether it bounds the failed requests.
+    pub(crate) fn limits_failures(&self) -> bool {
+        matches!(self, Self::Traffic { field, .. } if !field.starts_with("latency"))
+    }
+}
+
+/// The claims that a condition would make by being false.
+pub(super) fn of_negation(tree: &Node) -> Vec<Claim> {
+    let mut found = Vec::new();
+    collect(tree, false, &mut found);
+    found
+}
+
 /// The claims that a condition makes by being true.
 pub(super) fn claims(tree: &Node) -> Vec<Claim> {
     let mut found = Vec::new();

@@ -15,6 +15,7 @@ use super::warnings::WarningReport;
 use crate::i18n::Locale;
 use crate::markup;
 use crate::scenario::compare::{Column, Comparison, Estimate, Metric, Sample, Verdict};
+use crate::scenario::run::exposure::never_met;
 use answer::Answer;
 use chart::{Chart, Evidence, difference, value, variant_name};
 use curves::Curves;
@@ -135,6 +136,20 @@ enum Warnings {
     Inline,
 }
 
+/// What would fail a sweep of the scenario: a check that no run has tested, and a harm that no check has seen.
+fn weak_checks(comparison: &Comparison) -> Vec<String> {
+    let runs = Vec::from_iter(comparison.runs());
+    let mut untested = never_met(runs.iter().map(|run| ((), &run.exposures[..])));
+    untested.sort_by_key(|(_, warning)| (warning.line, warning.kind));
+    untested.dedup_by_key(|(_, warning)| (warning.line, warning.kind));
+    let mut notes = Vec::from_iter(untested.iter().map(|(_, it)| format!("Not put to the test: {}.", it.error)));
+    let harms = Vec::from_iter(runs.iter().filter_map(|run| run.harm.as_ref()?.lines().next()));
+    if let Some(first) = harms.first() {
+        notes.push(format!("A harm lasts in {} of {} runs. In the first, {first}.", harms.len(), runs.len()));
+    }
+    notes
+}
+
 /// How far to trust the answer.
 fn cautions(comparison: &Comparison, warnings: Warnings) -> Vec<String> {
     let mut notes = comparison.notes.clone();
@@ -143,6 +158,7 @@ fn cautions(comparison: &Comparison, warnings: Warnings) -> Vec<String> {
         notes.push(format!("Only {counted} of {wanted} seeds ran to the end; the others are left out."));
     }
     notes.extend(caveats(comparison));
+    notes.extend(weak_checks(comparison));
     if warnings == Warnings::Inline {
         notes.extend(with_warnings(comparison, |report| report.to_brief_text()).lines().map(str::to_owned));
         notes.extend(comparison.errors().next().map(|(seed, error)| format!("Seed {seed} is left out: {error}")));

@@ -5,12 +5,13 @@ use super::text::hanging_indent;
 use crate::markup::junit::Case;
 use crate::scenario::run::notes::Note;
 use serde_json::{Value, json};
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 /// The notes of one kind on one subject.
 struct Group<'a> {
     /// The note with the longest unknown time, or else the first.
-    worst: &'a Note,
+    worst: Cow<'a, Note>,
     seed: u64,
     runs: usize,
 }
@@ -40,15 +41,18 @@ impl Group<'_> {
 impl Summary {
     fn note_groups(&self) -> impl Iterator<Item = Group<'_>> {
         let mut groups = BTreeMap::new();
-        for trial in &self.trials {
-            for note in &trial.observations.notes {
-                let first = Group { worst: note, seed: trial.seed, runs: 0 };
-                let group = groups.entry((note.line, note.kind, &note.subject)).or_insert(first);
-                group.runs += 1;
-                if note.unknown_for > group.worst.unknown_for {
-                    group.worst = note;
-                    group.seed = trial.seed;
-                }
+        let stored = self
+            .trials
+            .iter()
+            .flat_map(|trial| trial.observations.notes.iter().map(|note| (trial.seed, Cow::Borrowed(note))));
+        let untested = if self.is_whole_sweep() { Vec::new() } else { self.untested() };
+        let untested = untested.into_iter().map(|(seed, warning)| (seed, Cow::Owned(Note::untested(warning))));
+        for (seed, note) in stored.chain(untested) {
+            let key = (note.line, note.kind, note.subject.clone());
+            let group = groups.entry(key).or_insert_with(|| Group { worst: note.clone(), seed, runs: 0 });
+            group.runs += 1;
+            if note.unknown_for > group.worst.unknown_for {
+                (group.worst, group.seed) = (note, seed);
             }
         }
         groups.into_values()

@@ -9,8 +9,10 @@ use super::warnings::WarningReport;
 use crate::engine::Time;
 use crate::markup::junit::Status;
 use crate::scenario::run::Run;
+use crate::scenario::run::exposure::never_met;
 use crate::scenario::sweep::{Distribution, Ending, Finding, Origin, Seeds, Trial, check_names, diagnose, digest_of};
-use crate::scenario::{Measured, Observations, Override, Scenario, SweepRule, Ties};
+use crate::scenario::warning::WarningKind;
+use crate::scenario::{Measured, Observations, Override, Scenario, SweepRule, Ties, Warning};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -178,8 +180,29 @@ impl Summary {
             .trials
             .iter()
             .flat_map(|trial| trial.observations.warnings.iter().flatten().map(|warning| (trial.seed, None, warning)));
+        let untested = if self.is_whole_sweep() { self.untested() } else { Vec::new() };
+        let warnings = warnings.chain(untested.into_iter().map(|(seed, warning)| (seed, None, warning)));
         WarningReport::new(warnings, &self.subject.file, self.trials.len(), self.subject.strict)
             .with_replay(&self.subject.set, self.subject.origin.as_ref())
+    }
+
+    /// Whether it has every seed of a sweep.
+    pub(super) fn is_whole_sweep(&self) -> bool {
+        self.is_sweep && self.trials.len() as u64 == self.selection.seeds.count()
+    }
+
+    /// What no seed has put to the test, with the seeds that have missed it. A check that fails has been tested, and
+    /// matters more.
+    pub(super) fn untested(&self) -> Vec<(u64, &Warning)> {
+        if self.trials.iter().flat_map(|trial| &trial.findings).any(|finding| finding.failed && !finding.is_warning()) {
+            return Vec::new();
+        }
+        // A check with a mistake of its own needs no second warning.
+        let warnings = self.trials.iter().flat_map(|trial| trial.observations.warnings.iter().flatten());
+        let doubted = BTreeSet::from_iter(warnings.filter(|it| it.kind != WarningKind::LastingHarm).map(|it| it.line));
+        let mut found = never_met(self.trials.iter().map(|trial| (trial.seed, &trial.observations.exposures[..])));
+        found.retain(|(_, warning)| warning.kind == WarningKind::NoFaults || !doubted.contains(&warning.line));
+        found
     }
 
     /// The first seed of the whole sweep, whichever shard this is.

@@ -151,6 +151,11 @@ impl Scenario {
         Ok(scenario)
     }
 
+    /// Whether it expects a kind of warning, which is then not reported.
+    pub(super) fn accepts(&self, kind: WarningKind) -> bool {
+        self.accepted.iter().any(|accepted| kind.is_covered_by(*accepted))
+    }
+
     /// Whether its steps, workload or faults differ between seeds.
     pub(super) fn has_random_steps(&self) -> bool {
         self.chaos.is_some() || (1..=DRAWS_COMPARED).any(|seed| self.schedule_text(seed) != self.schedule_text(0))
@@ -279,6 +284,10 @@ impl Scenario {
 
     fn world_config(&self, seed: u64) -> WorldConfig {
         self.config_with(&RunOptions { seed: Some(seed), ..RunOptions::default() })
+    }
+
+    pub(super) fn has_workload(&self) -> bool {
+        self.document.contains_key("workload")
     }
 
     pub(super) fn has_aimed_chaos(&self) -> bool {

@@ -56,6 +56,8 @@ pub struct OutputCheck {
     pub rules: Vec<OutputRule>,
     /// The expected exit status of its last command.
     pub status: Option<i32>,
+    /// If the step repeats, each rule may hold in any repetition, and not only in the last one.
+    pub any_repetition: bool,
 }
 
 /// A reference to a step.
@@ -109,13 +111,19 @@ impl OutputRule {
 }
 
 impl OutputCheck {
-    /// Describes each mismatch of the output and exit status.
-    pub(super) fn mismatches(&self, output: &str, status: i32) -> Vec<String> {
+    /// Describes each mismatch. `results` are the output and the exit status of the step's repetitions, in order.
+    pub(super) fn mismatches(&self, results: &[(&str, i32)]) -> Vec<String> {
+        let Some(last @ (output, status)) = results.last() else { return Vec::new() };
+        let judged = if self.any_repetition { results } else { std::slice::from_ref(last) };
         let mut mismatches: Vec<String> = Vec::new();
-        for rule in self.rules.iter().filter(|rule| !rule.fits(output)) {
-            mismatches.push(format!("expected output that {}, got {output:?}", rule.expected()));
+        for rule in self.rules.iter().filter(|rule| !judged.iter().any(|(output, _)| rule.fits(output))) {
+            let mut mismatch = format!("expected output that {}, got {output:?}", rule.expected());
+            if results.iter().any(|(output, _)| rule.fits(output)) {
+                mismatch += "\nan earlier repetition printed that; if that is enough, set any_repetition = true";
+            }
+            mismatches.push(mismatch);
         }
-        if let Some(expected) = self.status.filter(|expected| *expected != status) {
+        if let Some(expected) = self.status.filter(|expected| judged.iter().all(|(_, status)| status != expected)) {
             mismatches.push(format!("expected exit status {expected}, got {status}"));
         }
         mismatches
@@ -300,8 +308,9 @@ fn output(file: &File, table: Table, steps: &[Step]) -> Option<OutputCheck> {
         let problem = Problem::new(table.span, "[[output]] has nothing to check").label("in this table");
         file.problem(problem.help("add `contains`, `matches`, `equals` or `status`"));
     }
+    let any_repetition = table.bool("any_repetition").unwrap_or(false);
     table.done();
-    Some(OutputCheck { step: step?, rules, status })
+    Some(OutputCheck { step: step?, rules, status, any_repetition })
 }
 
 /// Resolves the table's `step` key.

@@ -2,11 +2,14 @@
 
 mod arrivals;
 mod audit;
+mod checks;
 pub(crate) mod control;
 pub(crate) mod doubts;
 pub(crate) mod evidence;
 mod execution;
+pub(crate) mod exposure;
 pub(crate) mod faults;
+mod harm;
 pub(crate) mod ledger;
 pub(crate) mod margins;
 pub(crate) mod notes;
@@ -16,6 +19,7 @@ pub(crate) mod results;
 mod retry;
 mod runner;
 pub(crate) mod start;
+mod transcript;
 pub(crate) mod verdicts;
 
 pub(crate) use execution::Execution;

@@ -100,10 +100,10 @@ fn a_full_scenario_is_parsed() {
     assert_eq!(scenario.expectations[1].when, When::Eventually(Duration::from_minutes(3), Duration::from_secs(210)));
     assert_eq!(scenario.expectations[2].name, scenario.expectations[2].condition.source());
     assert_eq!(scenario.outputs[0].step, StepRef { index: 0, shown: "create".into() });
-    assert_eq!(scenario.outputs[0].mismatches("web converged\n", 0), Vec::<String>::new());
+    assert_eq!(scenario.outputs[0].mismatches(&[("web converged\n", 0)]), Vec::<String>::new());
     let faults = ["expected output that contains \"converged\", got \"web\"", "expected exit status 0, got 1"];
-    assert_eq!(scenario.outputs[0].mismatches("web", 1), faults);
-    assert_eq!(scenario.outputs[1].mismatches("a\n7\n", 0), Vec::<String>::new());
+    assert_eq!(scenario.outputs[0].mismatches(&[("web", 1)]), faults);
+    assert_eq!(scenario.outputs[1].mismatches(&[("a\n7\n", 0)]), Vec::<String>::new());
 }
 
 /// A valid scenario with `head` inserted before `[cluster]` and `tail` after it.

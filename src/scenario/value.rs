@@ -22,6 +22,11 @@ pub struct ValueMeasure {
 }
 
 impl ValueMeasure {
+    /// The end of its period, unless that lasts as long as the run.
+    pub(super) fn end(&self) -> Option<Duration> {
+        Some(self.from + self.within?)
+    }
+
     /// Whether its period lasts until the end of the run, and it reads request statistics.
     pub(super) fn reads_final_traffic(&self) -> bool {
         self.within.is_none() && self.quantity.reads_requests()

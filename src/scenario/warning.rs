@@ -35,6 +35,8 @@ pub(crate) enum WarningKind {
     FailedRelease,
     FailedInput,
     UnknownId,
+    LastingHarm,
+    UntestedCheck,
 }
 
 impl WarningKind {
@@ -43,18 +45,29 @@ impl WarningKind {
         serde_json::to_value(self).ok().and_then(|name| name.as_str().map(str::to_owned)).unwrap_or_default()
     }
 
-    /// Whether a random fault can be the cause.
-    pub(super) fn can_follow_a_fault(self) -> bool {
-        matches!(
-            self,
+    /// Whether the faults of a run may explain it. The author knows a step's faults, so most kinds need random ones.
+    pub(super) fn lists_faults(self, has_random_faults: bool) -> bool {
+        match self {
+            Self::LastingHarm => true,
             Self::FailedStep
-                | Self::UnfinishedStep
-                | Self::RefusedArrival
-                | Self::InterruptedStep
-                | Self::Unsettled
-                | Self::UncountedContainers
-                | Self::FailingBackend
-        )
+            | Self::UnfinishedStep
+            | Self::RefusedArrival
+            | Self::InterruptedStep
+            | Self::Unsettled
+            | Self::UncountedContainers
+            | Self::FailingBackend => has_random_faults,
+            _ => false,
+        }
+    }
+
+    /// Whether a scenario that accepts the kind `accepted` expects this one too.
+    pub(super) fn is_covered_by(self, accepted: Self) -> bool {
+        match (self, accepted) {
+            (Self::NoFaults | Self::FaultWithoutTraffic, Self::UntestedCheck) => true,
+            // Both say that an outage is expected.
+            (Self::LastingHarm, Self::UndetectedOutage) => true,
+            _ => self == accepted,
+        }
     }
 
     pub(crate) fn title(self) -> &'static str {
@@ -83,6 +96,8 @@ impl WarningKind {
             Self::FailedRelease => "a release did not arrive",
             Self::FailedInput => "a command that worked in the session failed",
             Self::UnknownId => "an ID exists only under the session's seed",
+            Self::LastingHarm => "no check saw a lasting harm",
+            Self::UntestedCheck => "a check was not put to the test",
         }
     }
 
@@ -112,6 +127,12 @@ impl WarningKind {
             Self::FailedRelease => "correct the release; if it is meant to fail, check services[NAME].release",
             Self::FailedInput => "name only what every seed has, or find it with `$(...)`; `undo` takes a command back",
             Self::UnknownId => "use the name of a service or a task instead, or find the ID with `$(...)`",
+            Self::LastingHarm => {
+                "`swarmlab why` explains it; if the harm is expected, check it at the end, as in services[NAME].live == 0, or set accept = [\"lasting_harm\"]"
+            }
+            Self::UntestedCheck => {
+                "correct the fault, the release or the time of the check; use `always` for what must never be false, or set accept = [\"untested_check\"]"
+            }
             Self::IdleLoad => "start it earlier, or increase `duration`",
             Self::NoFaults => "shorten `every`, or choose kinds of fault that apply to this cluster",
             Self::NoData => "check its names and times; to require an empty list, compare its size() with 0",
@@ -121,7 +142,7 @@ impl WarningKind {
             }
             Self::UnusedDefinition => "correct its name, move it before the containers are created, or remove it",
             Self::HeldBeforeFault => {
-                "start after the symptom appears, with `from` or a measure's `from_when`; for replicas, use services[NAME].live"
+                "use `always` if it must never be false; for a recovery, start after the symptom appears, with `from` or a measure's `from_when`"
             }
             Self::FaultWithoutTraffic => {
                 "make the load last past the fault, with a longer `for=` and the fault in a separate step"
@@ -155,6 +176,10 @@ pub(crate) struct Warning {
 }
 
 impl Warning {
+    pub(super) fn new(kind: WarningKind, line: Option<usize>, at: Time, error: String) -> Self {
+        Self { kind, line, count: 1, at: at.nanos(), error, faults: String::new() }
+    }
+
     /// Tells the warnings about different inputs of a session apart, since they have no line.
     pub(crate) fn input(&self) -> Option<&str> {
         let is_about_input = matches!(self.kind, WarningKind::FailedInput | WarningKind::UnknownId);
@@ -180,7 +205,7 @@ impl Warnings {
     pub(super) fn add(&mut self, kind: WarningKind, line: Option<usize>, at: Time, count: u64, error: String) {
         match self.0.iter_mut().find(|warning| (warning.kind, warning.line) == (kind, line)) {
             Some(warning) => warning.count += count,
-            None => self.0.push(Warning { kind, line, count, at: at.nanos(), error, faults: String::new() }),
+            None => self.0.push(Warning { count, ..Warning::new(kind, line, at, error) }),
         }
     }
 }

@@ -53,7 +53,7 @@ pub use cluster::StartBlocker;
 pub use disk::{Disk, NodeIdentity};
 pub use fault::Flaps;
 pub use fault::{Backup, Fault};
-pub(crate) use fault::{FaultEffect, FaultRole, FaultTarget, Impact, Injection};
+pub(crate) use fault::{FaultEffect, FaultRole, FaultTarget, Impact, Injection, Victims};
 pub use host::{DaemonState, Host};
 pub use node_changes::NodeChanges;
 pub(crate) use node_changes::{LabelOwner, NodeChange};

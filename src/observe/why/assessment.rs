@@ -2,6 +2,7 @@
 //! harm. Bare `why`, the banners and the HTML report show it. A wrong verdict, or a lesser cause that comes first, is
 //! corrected here. It runs no command on a copy.
 
+pub(crate) mod casualty;
 pub(super) mod part;
 mod ranking;
 pub(super) mod status;

@@ -67,6 +67,8 @@ pub fn json(comparison: &Comparison) -> Value {
                 "fingerprints": each(&|run| json!(run.fingerprint)),
                 "workloads": each(&|run| by_workload(comparison, &|column| run.reading(column).value.into())),
                 "failed_releases": each(&|run| json!(run.failed_releases)),
+                "exposures": each(&|run| json!(run.exposures)),
+                "harm": each(&|run| json!(run.harm)),
             })
         }
         Err(error) => json!({"seed": seed, "error": error}),
@@ -161,6 +163,8 @@ fn read_sample(comparison: &Comparison, result: &Value, variant: usize) -> Optio
         warnings: Deserialize::deserialize(field("warnings")).ok()?,
         fingerprint: Deserialize::deserialize(field("fingerprints")).ok()?,
         failed_releases: Option::deserialize(field("failed_releases")).ok()?.unwrap_or_default(),
+        exposures: optional_list(field("exposures"))?,
+        harm: Deserialize::deserialize(field("harm")).ok()?,
         measures: comparison.measures.iter().map(|measure| number("measures", &measure.name)).collect::<Option<_>>()?,
         ..Sample::default()
     };

@@ -210,7 +210,7 @@ impl Experiment {
         }
         warnings.extend(repetition.deviations().into_iter().map(input_warning));
         if let Some(plan) = self.plan() {
-            warnings.retain(|warning| !plan.accepted.contains(&warning.kind));
+            warnings.retain(|warning| !plan.accepts(warning.kind));
         }
         Ok(sampler.complete(results, &repetition.session))
     }

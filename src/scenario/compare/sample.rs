@@ -5,7 +5,9 @@ use super::meter::{latency, seconds};
 use super::{Meter, Metric, rounded};
 use crate::engine::Seed;
 use crate::scenario::run::RunOptions;
+use crate::scenario::run::exposure::Exposure;
 use crate::scenario::run::releases::MissedRelease;
+use crate::scenario::warning::WarningKind;
 use crate::scenario::{EndCondition, ExpectationOutcome, Measure, Run, Scenario, Warning};
 use crate::session::Session;
 use crate::swarm::world::World;
@@ -100,6 +102,9 @@ pub struct Sample {
     /// `None` in results from release 993ca13, as is the fingerprint.
     pub(crate) warnings: Option<Vec<Warning>>,
     pub(crate) fingerprint: Option<String>,
+    pub(crate) exposures: Vec<Exposure>,
+    /// The lasting harm that no check has seen. A comparison is meant to find that, so it is no warning.
+    pub(crate) harm: Option<String>,
     /// The services whose release did not arrive, whether or not that was meant, each with what became of it.
     pub(crate) failed_releases: BTreeMap<String, String>,
 }
@@ -144,8 +149,12 @@ impl Sample {
         let mut sample = Self {
             measures: durations.chain(run.observations.values.iter().copied()).collect(),
             warnings: run.observations.warnings.clone(),
+            exposures: run.observations.exposures.clone(),
             ..Self::default()
         };
+        if let Some(warnings) = &mut sample.warnings {
+            sample.harm = warnings.extract_if(.., |it| it.kind == WarningKind::LastingHarm).last().map(|it| it.error);
+        }
         sample.set_failed_releases(&run.missed_releases);
         for (metric, reading) in checks(run) {
             sample.metrics[metric as usize] = reading;

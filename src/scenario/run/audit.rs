@@ -61,6 +61,8 @@ pub(super) struct Finished<'a> {
     pub(super) measured: &'a [Measured],
     pub(super) faults_fired: u64,
     pub(super) stall: Option<Stall>,
+    /// About the lasting harm that no check has seen.
+    pub(super) harm: Option<Warning>,
     /// False if an invariant violation or a limit stopped the run early.
     pub(super) complete: bool,
 }
@@ -348,7 +350,7 @@ impl<'a> Audit<'a> {
                 continue;
             }
             let hidden = doubts::hidden_failures(&claim, WorldView(world)).filter(|_| review.hides_failures(&claim));
-            let idle = doubts::fault_without_traffic(&review.disturbances, world.now(), review.session);
+            let idle = doubts::fault_without_traffic(review, world.now());
             hidden.iter().chain(&idle).for_each(|doubt| self.doubt(&threshold.name, Some(threshold.line), doubt));
         }
     }
@@ -417,13 +419,6 @@ impl<'a> Audit<'a> {
         if let Some(stall) = run.stall.as_ref().filter(|_| run.complete) {
             self.warnings.add(WarningKind::Unsettled, self.plan.lines.chaos, stall.at, 1, stall.reason.clone());
         }
-        if self.plan.chaos.is_some() && run.faults_fired == 0 && run.complete {
-            let mut error = "no fault was drawn, or none found a target".to_owned();
-            if self.plan.has_settled_chaos() {
-                error += ", or the swarm did not settle before `until`";
-            }
-            self.warnings.add(WarningKind::NoFaults, self.plan.lines.chaos, session.world().now(), 1, error);
-        }
         if let Some(errors) = &session.world().env.scheduling.score_errors {
             // `compare` replaces the scenario's score.
             let line = self
@@ -433,8 +428,12 @@ impl<'a> Audit<'a> {
                 .filter(|_| self.plan.setup.iter().filter(|line| line.starts_with("policy")).count() == 1);
             self.warnings.add(WarningKind::FailedScore, line, errors.at, errors.count, errors.first.clone());
         }
-        self.warnings.0.retain(|warning| !self.plan.accepted.contains(&warning.kind));
-        for warning in self.warnings.0.iter_mut().filter(|it| run.faults_fired > 0 && it.kind.can_follow_a_fault()) {
+        self.warnings.0.retain(|warning| !self.plan.accepts(warning.kind));
+        // Any other mistake may be the cause of the harm, or the reason that no check saw it.
+        if self.warnings.0.is_empty() {
+            self.warnings.0.extend(run.harm.clone());
+        }
+        for warning in self.warnings.0.iter_mut().filter(|it| it.kind.lists_faults(run.faults_fired > 0)) {
             warning.faults = super::faults::listing(session, Time::from_nanos(warning.at));
         }
         std::mem::take(&mut self.warnings.0)

@@ -71,14 +71,7 @@ impl Scenario {
             let names: Vec<String> = checks.iter().map(|check| format!("\n{}", check.name)).collect();
             let error =
                 format!("with every container stopped for good at {from}, all checks still pass:{}", names.concat());
-            let warning = Warning {
-                kind: WarningKind::UndetectedOutage,
-                line: first.line,
-                count: 1,
-                at: from.nanos(),
-                error,
-                faults: String::new(),
-            };
+            let warning = Warning::new(WarningKind::UndetectedOutage, first.line, from, error);
             outcome.observations.warnings.get_or_insert_default().push(warning);
         }
         Ok(self.detections(&control))

@@ -1,5 +1,6 @@
 //! Reasons to doubt a check that passed, and settings that had no effect. Scenarios and `Lab` share them.
 
+use super::evidence::Review;
 use super::ledger::{DETECTION_TIME, Disturbance, DisturbanceKind, Ledger, describes, first_fault};
 use crate::engine::{Duration, Time};
 use crate::observe::{View, WorldView, live};
@@ -122,11 +123,6 @@ pub(crate) fn unforwarded_loads(session: &Session) -> impl Iterator<Item = (Opti
     })
 }
 
-/// Whether a claim bounds the failed requests.
-pub(crate) fn limits_failures(claim: &Claim) -> bool {
-    matches!(claim, Claim::Traffic { field, .. } if !field.starts_with("latency"))
-}
-
 /// Whether a bound on a latency or on the longest outage holds only because of requests that failed.
 pub(crate) fn hidden_failures(claim: &Claim, view: WorldView<'_>) -> Option<Doubt> {
     let Claim::Traffic { step, field } = claim else { return None };
@@ -170,16 +166,19 @@ pub(super) fn missing_leader(host: &str, view: WorldView<'_>) -> Option<String> 
     (is_down && view.leader().is_none()).then(|| "there is no leader; add `&& raft.leader != \"\"`".to_owned())
 }
 
-/// Whether a check of requests at `checked` follows a fault that came after the last of them.
-pub(crate) fn fault_without_traffic(disturbances: &[Disturbance], checked: Time, session: &Session) -> Option<Doubt> {
-    let (fault, traffic) = (first_fault(disturbances)?, &session.world().env.requests().traffic);
-    let last = traffic.last_sent.filter(|last| *last <= fault.at && fault.at < checked)?;
+/// Whether a check of requests at `checked` follows a first fault that would come after the last of them with any seed.
+/// One run decides that. [`exposure`](super::exposure) judges the other loads and faults.
+pub(crate) fn fault_without_traffic(review: &Review<'_>, checked: Time) -> Option<Doubt> {
+    let fault = first_fault(&review.disturbances)?;
+    let earliest = if review.is_random(fault.at) { review.random_from } else { fault.at };
+    let traffic = &review.session.world().env.requests().traffic;
+    let last = traffic.last_sent.filter(|last| *last <= earliest && fault.at < checked)?;
     let reason = format!("the last request was sent at {last}, before `{}` at {}", fault.command, fault.at);
     Some(Doubt { kind: WarningKind::FaultWithoutTraffic, at: fault.at, reason })
 }
 
 /// A fault comes a little after its step begins if the step first looks up its target.
-const LOOKUP_TIME: Duration = Duration::from_secs(1);
+pub(super) const LOOKUP_TIME: Duration = Duration::from_secs(1);
 
 /// Watches a condition that was awaited and held at once, for turning false afterwards.
 #[derive(Clone, Debug)]

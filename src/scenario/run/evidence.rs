@@ -19,6 +19,10 @@ pub(crate) struct Review<'a> {
     pub(super) disturbances: Vec<Disturbance>,
     /// The longest random delay of a step.
     pub(super) jitter: Duration,
+    /// The times at which the commands of `[chaos]` begin, in order.
+    pub(super) random_times: Vec<Time>,
+    /// The earliest time at which any seed has such a command.
+    pub(super) random_from: Time,
     /// Some check reads containers, requests or ports, so the author can tell reported from actual state.
     reads_application: bool,
     /// Some check bounds the failed requests, so a latency may leave them out.
@@ -34,10 +38,10 @@ impl<'a> Review<'a> {
             disturbances: ledger.disturbances(session),
             ledger,
             jitter: Duration::ZERO,
+            random_times: Vec::new(),
+            random_from: Time::ZERO,
             reads_application: conditions.iter().any(|condition| condition.reads_application()),
-            limits_failures: sound
-                .flat_map(|condition| condition.claims())
-                .any(|claim| doubts::limits_failures(&claim)),
+            limits_failures: sound.flat_map(|condition| condition.claims()).any(|claim| claim.limits_failures()),
         }
     }
 
@@ -50,9 +54,15 @@ impl<'a> Review<'a> {
             .collect()
     }
 
+    /// Whether the fault at this time is one of `[chaos]`.
+    pub(super) fn is_random(&self, at: Time) -> bool {
+        let earlier = &self.random_times[..self.random_times.partition_point(|start| *start <= at)];
+        earlier.last().is_some_and(|start| at - *start < doubts::LOOKUP_TIME)
+    }
+
     /// Whether a doubt about failures that a claim leaves out stands.
     pub(super) fn hides_failures(&self, claim: &Claim) -> bool {
-        doubts::limits_failures(claim) || !self.limits_failures
+        claim.limits_failures() || !self.limits_failures
     }
 }
 
@@ -189,7 +199,7 @@ impl Evidence {
         found.extend(hiding.filter_map(|(_, hidden)| hidden.clone()).take(1));
         if !self.traffic.is_empty() {
             let checked = self.period.map_or(self.last_verdict, |(_, until)| until);
-            found.extend(doubts::fault_without_traffic(&review.disturbances, checked, review.session));
+            found.extend(doubts::fault_without_traffic(review, checked));
         }
         found
     }

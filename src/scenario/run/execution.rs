@@ -1,6 +1,9 @@
 //! One run of a plan from boot to outcome.
 
 use super::audit::Finished;
+use super::checks;
+use super::exposure::Ordeal;
+use super::harm::{self, Witnesses};
 use super::ledger::first_fault;
 use super::notes::Note;
 use super::releases::Update;
@@ -8,6 +11,8 @@ use super::runner::{Runner, TIME_RESOLUTION};
 use super::verdicts::VerdictLog;
 use super::{Observations, PlannedFaults, Run, RunOptions};
 use crate::engine::{Duration, Time};
+use crate::observe::guesses;
+use crate::scenario::warning::WarningKind;
 use crate::scenario::{ExpectationOutcome, Scenario, chaos};
 use crate::session::Session;
 use crate::session::may_read_trace;
@@ -164,31 +169,54 @@ impl<'a> Execution<'a> {
                 }
             }
         }
-        let review = runner.review(plan, &session);
+        let mut review = runner.review(plan, &session);
+        review.random_times = faults.iter().map(|fault| Time::ZERO + fault.at).collect();
+        review.random_from = plan.chaos.as_ref().map_or(Time::ZERO, |chaos| Time::ZERO + chaos.from);
         // A run that stopped early has had no time for its releases, and its checks no chance to expect anything.
         let updates =
             if broken.is_none() && !is_control { runner.releases.finish(session.world()) } else { Vec::new() };
         notes.extend(runner.judge_releases(plan, &review, &updates));
+        let outputs = Vec::from_iter(plan.outputs.iter().map(|check| runner.check_output(&session, check)));
+        let (faults_fired, is_judged) = (fired.values().sum(), broken.is_none() && !is_control);
+        let checks = checks::of_run(plan, &judgements, &held_at, &measured);
+        let symptoms = &runner.symptoms;
+        let ordeal = Ordeal { plan, review: &review, checks: &checks, updates: &updates, symptoms, faults_fired };
+        let exposures = if is_judged { ordeal.exposures() } else { Vec::new() };
         let mut missed_releases: Vec<_> = updates.into_iter().filter_map(|update| update.missed).collect();
         missed_releases.sort_by_key(|release| release.at);
+        let has_passed = outputs.iter().all(Vec::is_empty)
+            && judgements[..plan.expectations.len()].iter().all(|outcome| *outcome == ExpectationOutcome::Held);
+        let mut harm = None;
+        if is_judged && has_passed && !plan.accepts(WarningKind::LastingHarm) {
+            let failed_releases = missed_releases.iter().map(|release| &**release.service.name()).collect();
+            let witnesses = Witnesses { checks: &checks, outputs: runner.checked_scripts(plan), failed_releases };
+            harm = harm::unchecked(plan, &session, &witnesses, &mut notes);
+        }
         let warnings = runner.warnings(&Finished {
             review: &review,
             session: &session,
             outcomes: &judgements,
             measured: &measured,
-            faults_fired: fired.values().sum(),
+            faults_fired,
             stall,
+            harm,
             complete: broken.is_none(),
         });
         let first_fault = first_fault(&review.disturbances).map(|fault| fault.at);
-        let interruptions = runner.audit.assumptions.iter().cloned().collect();
+        let mut assumptions = [plan.notes(), plan.cluster.assumptions(), session.world().assumptions()].concat();
+        assumptions.extend(runner.audit.assumptions.iter().cloned());
+        if session.world().requests().total > 0 || checks.iter().any(|check| !check.topics.ports.is_empty()) {
+            let guesses = guesses::about_applications(session.world()).into_iter().map(|guess| guess.to_string());
+            let new = Vec::from_iter(guesses.filter(|guess| !assumptions.contains(guess)));
+            assumptions.extend(new);
+        }
         let observations = Observations {
             margins: Some(runner.finish_margins(&held_at, first_fault)),
             control: None,
             notes,
+            exposures,
             warnings: Some(warnings),
-            assumptions: [plan.notes(), plan.cluster.assumptions(), session.world().assumptions(), interruptions]
-                .concat(),
+            assumptions,
             values: runner.values(&session),
             reached: judgements
                 .drain(plan.expectations.len()..)
@@ -197,7 +225,6 @@ impl<'a> Execution<'a> {
             faults: fired,
             moments,
         };
-        let outputs = plan.outputs.iter().map(|check| runner.check_output(&session, check)).collect();
         let services_stayed_defined = first_fault.is_some_and(|at| review.ledger.services_stayed_defined(at, &session));
         let seed = session.world().env.seed.0;
         let Runner { printed, quiet, commands, retries, .. } = runner;

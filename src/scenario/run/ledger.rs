@@ -10,7 +10,7 @@ use crate::session::effect::Effect;
 use crate::session::{CompletedCommand, Session};
 use crate::swarm::daemon::image::{catalogue_name, familiar, repository, tagged};
 use crate::swarm::object::Availability;
-use crate::swarm::world::{Fault, FaultRole, Injection};
+use crate::swarm::world::{Fault, FaultRole, Injection, Victims, World};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -20,6 +20,8 @@ pub(crate) struct Disturbance {
     pub(crate) at: Time,
     pub(crate) command: String,
     pub(crate) kind: DisturbanceKind,
+    /// `None` unless it is a fault or a drain.
+    pub(crate) victims: Option<Arc<Victims>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,6 +59,8 @@ pub(crate) struct Ledger {
     /// An image was built, so any other may have been its base.
     has_built: bool,
     changes: Vec<Disturbance>,
+    /// The time and the command of the first drain of a node with running tasks.
+    pub(super) first_eviction: Option<(Time, String)>,
     /// The time, image and text of each `image` command.
     pub(super) image_commands: Vec<(Time, String, String)>,
     pub(super) release_commands: ReleaseCommands,
@@ -143,7 +147,11 @@ impl Ledger {
         if command.changed {
             // A workload makes a change for each arrival, and no warning quotes one.
             let text = if kind == DisturbanceKind::Change { String::new() } else { words.join(" ") };
-            self.changes.push(Disturbance { at: command.started(), command: text, kind });
+            let victims = drained(&command.effect, session.world());
+            if victims.as_ref().is_some_and(|victims| !victims.services.is_empty()) {
+                self.first_eviction.get_or_insert_with(|| (command.started(), text.clone()));
+            }
+            self.changes.push(Disturbance { at: command.started(), command: text, kind, victims });
         }
     }
 
@@ -170,7 +178,8 @@ impl Ledger {
                 FaultRole::Repair => DisturbanceKind::Repair,
                 FaultRole::Preparation | FaultRole::Setting => return None,
             };
-            Some(Disturbance { at: injection.at, command: injection.command.to_string(), kind })
+            let victims = (kind == DisturbanceKind::Fault).then(|| injection.victims.clone());
+            Some(Disturbance { at: injection.at, command: injection.command.to_string(), kind, victims })
         });
         let mut all: Vec<_> = self.changes.iter().cloned().chain(faults).collect();
         all.sort_by_key(|disturbance| disturbance.at);
@@ -282,6 +291,14 @@ impl Ledger {
         let images = self.images.iter().map(String::as_str);
         images.clone().find(|image| repository(image) == repository(reference)).or_else(|| nearest(reference, images))
     }
+}
+
+/// What a drain evicts. The containers still run when its command returns.
+fn drained(effect: &Effect, world: &World) -> Option<Arc<Victims>> {
+    let Effect::UpdateNode { node: name, availability: Some(Availability::Drain), .. } = effect else { return None };
+    let mut nodes = world.last_committed()?.nodes.values();
+    let host = world.host_named(name).or_else(|| Some(nodes.find(|node| node.id.text().starts_with(name))?.host))?;
+    Some(world.victims_on([host]).into())
 }
 
 /// Describes a name that is not among `known` but is close to one. Names that differ only in a number, such as `web2`

@@ -1,6 +1,7 @@
 //! Notes: what a reader should know about how a check got its verdict. Unlike warnings, they never fail a run.
 
 use crate::engine::{Duration, Time};
+use crate::scenario::Warning;
 use serde::{Deserialize, Serialize};
 
 /// The serialised names are the `kind` values of the JSON reports.
@@ -13,6 +14,8 @@ pub(crate) enum NoteKind {
     UncountedContainers,
     SlowElection,
     FailedRelease,
+    UntestedCheck,
+    UncheckedData,
 }
 
 /// A note on one check, measure or step in one run.
@@ -60,6 +63,19 @@ impl Note {
 
     pub(super) fn slow_election(line: Option<usize>, message: String) -> Self {
         Self { kind: NoteKind::SlowElection, line, subject: "[chaos]".into(), message, unknown_for: None }
+    }
+
+    pub(super) fn unchecked_data(service: &str, lost_at: Time) -> Self {
+        let message =
+            format!("it lost its data at {lost_at}; only a check of databases({service:?}) would fail on that");
+        Self { kind: NoteKind::UncheckedData, line: None, subject: service.into(), message, unknown_for: None }
+    }
+
+    /// What only a whole sweep can make a warning.
+    pub(crate) fn untested(warning: &Warning) -> Self {
+        let message = format!("{}; a sweep fails if that is so with every seed", warning.error);
+        let subject = warning.kind.title().to_owned();
+        Self { kind: NoteKind::UntestedCheck, line: warning.line, subject, message, unknown_for: None }
     }
 
     pub(super) fn failed_release(service: &str, line: Option<usize>, message: String) -> Self {

@@ -1,6 +1,6 @@
 //! What a finished run has found.
 
-use super::{control, margins, notes, releases, retry, verdicts};
+use super::{control, exposure, margins, notes, releases, retry, verdicts};
 use crate::engine::Time;
 use crate::scenario::{ExpectationOutcome, Measured, Warning, chaos};
 use crate::session::{Chunk, Session, StepCommands};
@@ -70,6 +70,9 @@ pub struct Observations {
     pub assumptions: Vec<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) notes: Vec<notes::Note>,
+    /// What the checks have met. Stored results of earlier releases have none, and so no untested check.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) exposures: Vec<exposure::Exposure>,
     /// Warnings about parts of the scenario that had no effect. `None` in stored results that predate warnings.
     #[serde(default)]
     pub(crate) warnings: Option<Vec<Warning>>,

@@ -8,12 +8,14 @@ mod steps;
 use super::Printed;
 use super::arrivals::Arrivals;
 use super::audit::{Audit, Finished};
-use super::doubts::{self, Doubt, Relapse};
+use super::doubts::{Doubt, Relapse};
 use super::evidence::{Evidence, Review};
+use super::exposure::Symptoms;
 use super::ledger::Ledger;
 use super::margins::{MarginTracker, Margins, RequestCounter};
 use super::releases::ReleaseLog;
 use super::retry::Retries;
+use super::transcript::Transcript;
 use crate::engine::{Duration, Time};
 use crate::observe::WorldView;
 use crate::predicate::Watcher;
@@ -22,7 +24,8 @@ use crate::scenario::definition::Origin;
 use crate::scenario::value::Sampler;
 use crate::scenario::warning::WarningKind;
 use crate::scenario::{
-    EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, Scenario, Side, Step, Warning, When,
+    EndCondition, ExpectationOutcome, Gauge, Judge, Measured, OutputCheck, OutputRule, Scenario, Side, Step, Warning,
+    When,
 };
 use crate::session::{Session, StepCommands, Stop, TerminalId};
 use crate::swarm::world::WorldConfig;
@@ -61,6 +64,7 @@ pub(super) struct Runner<'a> {
     required: usize,
     ledger: Ledger,
     pub(super) releases: ReleaseLog,
+    pub(super) symptoms: Symptoms,
     /// The world's revision when the expectations were last judged.
     revision: u64,
     /// For each expectation that was undecided at the end of its window, its explanation at that time.
@@ -77,8 +81,8 @@ pub(super) struct Runner<'a> {
     senders: BTreeMap<TerminalId, (usize, usize)>,
     /// The output and exit status of each repeating step's previous run.
     previous_results: Vec<Option<(String, i32)>>,
-    /// The whole output of each step that has an output check.
-    checked_output: BTreeMap<usize, String>,
+    /// The output of each step that has an output check.
+    checked_output: BTreeMap<usize, Transcript>,
     pub(super) printed: Vec<Printed>,
     pub(super) quiet: Vec<(Time, Arc<str>)>,
     pub(super) commands: StepCommands,
@@ -144,6 +148,7 @@ impl<'a> Runner<'a> {
             required: plan.expectations.len(),
             ledger: Ledger::default(),
             releases: ReleaseLog::default(),
+            symptoms: Symptoms::new(plan),
             schedule: timed.map(|(number, step)| (Time::ZERO + step.at, number)).collect(),
             followers,
             check_times: judges
@@ -162,7 +167,7 @@ impl<'a> Runner<'a> {
             previous_results: vec![None; steps.len()],
             active: Vec::new(),
             senders: BTreeMap::new(),
-            checked_output: plan.outputs.iter().map(|check| (check.step.index, String::new())).collect(),
+            checked_output: plan.outputs.iter().map(|check| (check.step.index, Transcript::default())).collect(),
             printed: Vec::new(),
             quiet: Vec::new(),
             commands: StepCommands::default(),
@@ -339,6 +344,7 @@ impl<'a> Runner<'a> {
         let (now, revision) = (session.world().now(), WorldView(session.world()).revision());
         if std::mem::replace(&mut self.revision, revision) != revision || now >= next_stop {
             self.judge(session);
+            self.symptoms.observe(session.world(), &self.ledger);
             if self.measures_each_event {
                 self.measure(session);
             }
@@ -408,7 +414,7 @@ impl<'a> Runner<'a> {
         review.jitter = plan.steps.iter().map(|step| step.jitter).max().unwrap_or_default();
         let numeric = plan.thresholds.iter().filter(|threshold| threshold.numeric);
         let mut claims = numeric.filter_map(|threshold| threshold.claim(plan.values.get(threshold.measure)?));
-        review.limits_failures |= claims.any(|claim| doubts::limits_failures(&claim));
+        review.limits_failures |= claims.any(|claim| claim.limits_failures());
         review
     }
 
@@ -486,6 +492,15 @@ impl<'a> Runner<'a> {
             return vec!["the step never started".to_owned()];
         }
         let status = self.terminals[step].map_or(0, |terminal| session.terminal(terminal).status);
-        check.mismatches(&self.checked_output[&step], status)
+        self.checked_output[&step].mismatches(check, status)
+    }
+
+    /// The script and the rules of each output check whose step has ended, with the time at which it last did.
+    pub(super) fn checked_scripts(&self, plan: &Scenario) -> Vec<(String, Time)> {
+        let text = |check: &OutputCheck| {
+            let rules = check.rules.iter().map(OutputRule::expected);
+            rules.fold(self.steps[check.step.index].run.to_string(), |text, rule| format!("{text} {rule}"))
+        };
+        plan.outputs.iter().filter_map(|it| Some((text(it), self.checked_output[&it.step.index].ended_at?))).collect()
     }
 }

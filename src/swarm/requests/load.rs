@@ -160,6 +160,11 @@ impl Load {
         self.is_cut_short = true;
     }
 
+    /// The addresses to which it sends.
+    pub(crate) fn targets(&self) -> impl Iterator<Item = Ipv4Addr> {
+        self.balancer.iter().flat_map(Balancer::addresses).chain([self.parameters.to.0])
+    }
+
     /// Whether it sends until it is stopped.
     pub(crate) fn is_endless(&self) -> bool {
         self.parameters.count == u64::MAX

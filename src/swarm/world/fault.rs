@@ -6,11 +6,13 @@ mod backup;
 mod check;
 mod flap;
 mod impact;
+mod victims;
 
 pub use backup::Backup;
 pub use flap::Flaps;
 pub use impact::Impact;
 pub(crate) use impact::{FaultEffect, FaultRole, FaultTarget};
+pub(crate) use victims::Victims;
 
 use super::record::TraceEvent;
 use super::{Env, HostSpec, SWARM_PORT, World};
@@ -182,6 +184,9 @@ pub(crate) struct Injection {
     pub(crate) command: Arc<str>,
     pub(crate) fault: Arc<Fault>,
     pub(crate) role: FaultRole,
+    /// See [`Impact::is_adjustment`].
+    pub(crate) is_adjustment: bool,
+    pub(crate) victims: Arc<Victims>,
 }
 
 impl Env {
@@ -221,7 +226,14 @@ impl World {
         let text = Arc::<str>::from(text);
         let recorded = Arc::new(fault.clone());
         let impact = Arc::new(self.impact_of(&fault));
-        let injection = Injection { at: self.now(), command: text.clone(), fault: recorded.clone(), role: impact.role };
+        let injection = Injection {
+            at: self.now(),
+            command: text.clone(),
+            fault: recorded.clone(),
+            role: impact.role,
+            is_adjustment: impact.is_adjustment(),
+            victims: if impact.role == FaultRole::Failure { self.victims_of(&fault).into() } else { Arc::default() },
+        };
         Arc::make_mut(&mut self.env.injections).push(injection);
         self.input(TraceEvent::Fault { text, fault: recorded, impact });
         self.apply(fault);

@@ -110,7 +110,7 @@ fn the_negative_control_finds_checks_that_an_outage_cannot_fail() {
         vec![load, kill, expect("at = '90s', check", "requests.success_rate > 0.1")],
     ] {
         assert_eq!(sweep(&sandbox, "", &parts), "undetected_outage", "{parts:?}");
-        assert_eq!(sweep(&sandbox, "accept = ['undetected_outage']", &parts), "");
+        assert_eq!(sweep(&sandbox, "accept = ['undetected_outage', 'untested_check']", &parts), "");
     }
     sandbox.write("typo.toml", &format!("{HEAD}accept = ['outage']"));
     assert_eq!(sandbox.run("check typo.toml", "").status, Some(2));
@@ -126,6 +126,7 @@ fn other_forms_of_each_mistake_are_reported() {
     for (parts, kind) in [
         (vec![step(1, stack), never("t.service == 'api' && t.state == 'failed'")], "unknown_name"),
         (vec![never("t.name == 'wbe.1'")], "unknown_name"),
+        (vec![step(30, "kill w1"), expect("at = '20s', check", "services['web'].live == 2")], "untested_check"),
         (vec![expect("at = '50s', check", "resolve('web.1', 'wbe') != services['web'].vip")], "unknown_name"),
         (vec![expect("from = '10s', always", "services['web'].live >= 0")], "invalid_comparison"),
         (
@@ -185,7 +186,11 @@ fn sound_checks_get_no_warning() {
             expect("at = '90s', check", "!('twin' in services)"),
         ],
         vec![expect("from = '10s', always", "!tasks.exists(t, t.state == 'orphaned' || t.node == 'm1')")],
-        vec![kill.clone(), expect("at = '20s', check", "services['web'].live == 2")],
+        vec![
+            kill.clone(),
+            expect("at = '20s', check", "services['web'].live == 2"),
+            expect("at = '90s', check", "raft.quorum"),
+        ],
         vec!["[images.'shop/web:1']\n[images.'shop/web:2']\n".into(), expect("at = '50s', check", running)],
         vec![step(30, KILL_ALL), expect("from = '31s', always", "services['web'].live == 0")],
         vec![kill.clone(), expect("from = '30s', eventually", "services['web'].live == 2")],

@@ -112,7 +112,8 @@ fn answer_does_not_pass_while_one_backend_is_dead() {
     sandbox.edit("one-unreachable.toml", "always", "eventually");
     assert_eq!(remarks(&sandbox, &awaited), "1 warnings:failing_backend");
     sandbox.edit("one-unreachable.toml", "4789", "4789; wait 1m; unblock w2");
-    assert_eq!(remarks(&sandbox, &awaited), "0");
+    // With this seed, `answer` never meets the dead backend.
+    assert_eq!(remarks(&sandbox, &awaited), "0 notes:untested_check");
 }
 
 #[test]

@@ -152,9 +152,10 @@ fn a_polled_step_may_fail_only_until_its_measure_ends() {
 
 #[test]
 fn chaos_without_a_fault_is_reported() {
-    let chaos = |kind: &str| warnings(&format!("[chaos]\nfrom = '10s'\nevery = '2s'\nfaults = ['{kind}']"));
-    assert_eq!(chaos("unhealthy"), ["no_faults:11"]);
-    assert_eq!(chaos("kill"), [""; 0]);
+    let chaos = |kind: &str| report(&format!("[chaos]\nfrom = '10s'\nevery = '2s'\nfaults = ['{kind}']"));
+    let note = &chaos("unhealthy")["notes"][0];
+    assert_eq!((&note["kind"], &note["line"]), (&"untested_check".into(), &11.into()));
+    assert!(chaos("kill")["notes"][0].is_null());
 }
 
 #[test]

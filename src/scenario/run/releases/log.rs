@@ -39,7 +39,20 @@ impl Update {
         Release::replaced(store, &self.service, &self.record)
     }
 
-    pub(super) fn has_new_tasks(&self) -> bool {
+    pub(in crate::scenario::run) fn service_name(&self) -> &Arc<str> {
+        self.service.name()
+    }
+
+    pub(in crate::scenario::run) fn requested_at(&self) -> Time {
+        self.record.requested_at
+    }
+
+    /// False for a deployment of the same file.
+    pub(in crate::scenario::run) fn changes_spec(&self) -> bool {
+        self.record.spec.api != self.replaced.api
+    }
+
+    pub(in crate::scenario::run) fn has_new_tasks(&self) -> bool {
         !has_same_tasks(&self.replaced, &self.record.spec)
     }
 

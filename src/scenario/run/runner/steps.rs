@@ -114,7 +114,7 @@ impl Runner<'_> {
             for (index, output) in (first..).zip(outputs) {
                 let chunk = output.chunk;
                 if let Some(transcript) = self.checked_output.get_mut(&step) {
-                    transcript.push_str(&chunk.text);
+                    transcript.current.push_str(&chunk.text);
                 }
                 active.output.push_str(&chunk.text);
                 if !chunk.text.is_empty() {
@@ -188,8 +188,8 @@ impl Runner<'_> {
         let step = held.audit.step;
         self.audit.excuse(&mut held.audit, "ran again after the recovery");
         self.terminals[step] = None;
-        if let Some(transcript) = self.checked_output.get_mut(&step).filter(|_| self.steps[step].repeat.is_none()) {
-            transcript.clear();
+        if let Some(transcript) = self.checked_output.get_mut(&step) {
+            transcript.current.clear();
         }
         self.start_step(session, step, held.number, None);
         let Some(active) = self.active.last_mut() else { return };
@@ -214,6 +214,9 @@ impl Runner<'_> {
         let StepAudit { step, terminal, .. } = audit;
         let status = session.terminal(terminal).status;
         self.audit.step_ended(&audit, &self.steps[step]);
+        if let Some(transcript) = self.checked_output.get_mut(&step) {
+            transcript.end_repetition(now, status);
+        }
         if session.background_loads(terminal).next().is_some() {
             self.senders.insert(terminal, (step, number));
         }
@@ -249,7 +252,7 @@ impl Runner<'_> {
         for (terminal, (step, number)) in &self.senders {
             for output in session.take_messages(*terminal) {
                 if let Some(transcript) = self.checked_output.get_mut(step) {
-                    transcript.push_str(&output.chunk.text);
+                    transcript.add_summary(&output.chunk.text);
                 }
                 self.printed.push(Printed { at, step: *number, chunk: output.chunk, again: false });
             }

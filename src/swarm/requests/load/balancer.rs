@@ -58,6 +58,10 @@ pub(crate) struct Balancer {
 }
 
 impl Balancer {
+    pub(super) fn addresses(&self) -> impl Iterator<Item = Ipv4Addr> {
+        self.targets.iter().map(|target| target.address)
+    }
+
     /// All targets start healthy. There must be at least one.
     pub(crate) fn new(addresses: &[Ipv4Addr], now: Time) -> Self {
         let targets = addresses.iter().map(|&address| Target { address, healthy: true, streak: 0, waiting: false });
