@@ -75,8 +75,6 @@ impl ReplayCluster {
         cluster.session.put_file("/var/lib/lab/log", b"");
         let first = recording.hosts[0].0;
         cluster.control("registry down");
-        // The catalogue does not know this stand-in, which has no ports to open.
-        cluster.control("image diamol/ch12-timecheck:3.0-bad listens_after=0s");
         if !recording.setup.is_empty() {
             cluster.run(first, None, recording.setup, 600_000);
         }

@@ -186,6 +186,19 @@ fn an_unknown_application_listens_late_unless_a_key_or_a_health_check_says_other
 }
 
 #[test]
+fn an_application_without_ports_has_no_time_to_listen() {
+    let sandbox = sandbox("no-ports");
+    let is_assumed = |ports: &str| {
+        let steps = [(0, PINNED), (0, "docker service create -d --name job shop/job:1"), (30, "curl -s http://m1/")];
+        let probe = check(60, "answer('m1', 80) == 'ok'");
+        write(&sandbox, &steps, &format!("{probe}[images.'shop/job:1']\nlisten = {ports}"));
+        report(&sandbox, "run case.toml").1["assumptions"].to_string().contains("listens_after")
+    };
+    assert!(is_assumed("[9000]"));
+    assert!(!is_assumed("[]"));
+}
+
+#[test]
 fn a_saved_lab_of_an_earlier_model_keeps_what_an_early_request_led_to() {
     // The lab creates the service `ok` only if an unknown application answers at once.
     let recording = Recording::parse(include_str!("../../cases/unproven/early-request.rec")).unwrap();

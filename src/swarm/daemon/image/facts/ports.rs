@@ -82,6 +82,11 @@ impl Container {
         }
     }
 
+    /// Whether its server opens any port once it runs.
+    pub(super) fn has_server_ports(&self) -> bool {
+        !self.server_ports().is_empty() || self.guesses_published_ports() || self.contents.server.expose.is_some()
+    }
+
     /// Whether its server opens a port once it runs.
     pub(crate) fn server_opens(&self, port: u16) -> bool {
         if self.contents.server.expose.iter().flatten().any(|declared| *declared == port) {

@@ -32,6 +32,7 @@ impl Container {
             && self.health.is_none()
             && self.contents.server.listens_after.is_none()
             && !has_known_server
+            && self.has_server_ports()
             && is_unknown_application(&self.image)
     }
 
