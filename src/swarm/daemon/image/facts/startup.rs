@@ -5,7 +5,7 @@ use crate::swarm::daemon::Container;
 use crate::swarm::daemon::engine::DataPhase;
 use crate::swarm::daemon::image::{Contents, built_in};
 
-/// The time of an unknown application. Most take longer, so what fails here fails in practice.
+/// The time of an unknown application. A framework often takes longer, and a server of a few lines less.
 pub(crate) const GUESSED_TIME_TO_LISTEN: Duration = Duration::from_secs(2);
 
 /// Whether the catalogue does not know the server of an image, whichever keys the user has set.
