@@ -55,10 +55,10 @@ fn assert_compatible(old: &Value, new: &Value, key: &str, is_stable: &dyn Fn(&st
             let others = new.as_array().unwrap().iter().filter(|remark| !is_notice(remark));
             assert_eq!(others.count(), items.iter().filter(|remark| !is_notice(remark)).count(), "{new}");
         }
-        // A later model may state more of what it assumes.
-        Value::Array(items) if key == "assumptions" => assert!(new.as_array().unwrap().len() >= items.len(), "{new}"),
         Value::Array(items) => {
-            assert_eq!(items.len(), new.as_array().unwrap().len(), "{key}");
+            let count = new.as_array().unwrap().len();
+            // A later model may state more of what it assumes.
+            assert!(count == items.len() || (key == "assumptions" && count > items.len()), "{key}: {new}");
             items.iter().enumerate().for_each(|(index, old)| assert_compatible(old, &new[index], key, is_stable));
         }
         // Some fixtures were reformatted, which turned 2.0 into 2.
